@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // These tests run in virtual time, because they take minutes.
@@ -29,10 +29,10 @@ func TestTransactions_TooOldToTell(t *testing.T) {
 		n.Stop(t)
 		n.Restart(t)
 		_, err := young.commit()
-		wantSaid(t, "a young one of the term before", err, refusal.Conflict, "nothing was applied")
+		wantSaid(t, "a young one of the term before", err, apierror.Conflict, "nothing was applied")
 		_, err = old.commit()
-		var refused *refusal.Error
-		if !errors.As(err, &refused) || refused.Code != refusal.UnknownOutcome || refused.Hint != "" {
+		var refused *apierror.Error
+		if !errors.As(err, &refused) || refused.Code != apierror.UnknownOutcome || refused.Hint != "" {
 			t.Errorf("commit after its record may have expired: got %+v, want UNKNOWN_OUTCOME without a hint", err)
 		}
 
@@ -41,12 +41,12 @@ func TestTransactions_TooOldToTell(t *testing.T) {
 		release := n.Gate.Hold()
 		defer release()
 		_, err = commitWithin(n, key, hangs.id, time.Second)
-		wantCode(t, "a commit that the machine does not apply", err, refusal.UnknownOutcome)
+		wantCode(t, "a commit that the machine does not apply", err, apierror.UnknownOutcome)
 		time.Sleep(11 * time.Minute)
 		_, err = commitWithin(n, key, hangs.id, time.Second)
-		wantCode(t, "the same much later", err, refusal.UnknownOutcome)
+		wantCode(t, "the same much later", err, apierror.UnknownOutcome)
 		_, err = hangs.run("RETURN 1 AS x")
-		wantCode(t, "a statement much later", err, refusal.UnknownOutcome)
+		wantCode(t, "a statement much later", err, apierror.UnknownOutcome)
 		release()
 		apitest.WaitFor(t, "the commit found", func() bool { done, err := hangs.commit(); return err == nil && done.Replayed })
 		if got := must(t, n, key, "MATCH (n) RETURN labels(n) AS l").text(); got != `[["Hangs"]]` {

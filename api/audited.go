@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -66,13 +66,13 @@ func (s *authFailures) take() int64 {
 }
 
 // Audited refuses a function while its use could not be recorded. Looking at a node's health and steering the cluster are
-// always allowed. Errors are *refusal.Error.
+// always allowed. Errors are *apierror.Error.
 func (s *Service) Audited(f tenancy.Function) error {
 	if s.audit == nil || members.Steers(f) {
 		return nil
 	}
 	if err := s.audit.Check(); err != nil {
-		return refusal.New(refusal.Overloaded, "audit: this node cannot write its audit log, and accepts no requests until it can")
+		return apierror.New(apierror.Overloaded, "audit: this node cannot write its audit log, and accepts no requests until it can")
 	}
 	return nil
 }
@@ -125,7 +125,7 @@ func (s *Service) keepRefusals(ctx context.Context) {
 // recordRefusals records the numbers of failed authentications and of refused requests that got no record of their own.
 func (s *Service) recordRefusals() {
 	if n := s.authFailures.take(); n > 0 {
-		s.recordEvent(audit.Record{Function: actAuthenticate, Outcome: audit.Denied, Code: string(refusal.InvalidToken), Object: lifecycle.MoreOfTheSame, Rows: n})
+		s.recordEvent(audit.Record{Function: actAuthenticate, Outcome: audit.Denied, Code: string(apierror.InvalidToken), Object: lifecycle.MoreOfTheSame, Rows: n})
 	}
 	for _, r := range s.pipeline.TakeRefusals() {
 		s.recordEvent(r)

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -80,7 +80,7 @@ func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, since := range []string{"x", "!!", "AAAA", base64.RawURLEncoding.EncodeToString(tooLong)} {
-		if _, err := asked.Service.Audit(t.Context(), principal, api.AuditQuery{Since: since}); !isCode(err, refusal.BadRequest) {
+		if _, err := asked.Service.Audit(t.Context(), principal, api.AuditQuery{Since: since}); !isCode(err, apierror.BadRequest) {
 			t.Errorf("since %.20q: got %v, want BAD_REQUEST", since, err)
 		}
 	}
@@ -103,7 +103,7 @@ func TestAudit_RefusesRequestsThatItCannotRecord(t *testing.T) {
 			t.Fatal("the log keeps accepting records without its directory")
 		}
 	}
-	wantSaid(t, "a query", n.Service.Audited(tenancy.FunctionCypherRead), refusal.Overloaded, "audit")
+	wantSaid(t, "a query", n.Service.Audited(tenancy.FunctionCypherRead), apierror.Overloaded, "audit")
 	if err := n.Service.Audited(tenancy.FunctionClusterWrite); err != nil {
 		t.Errorf("steering the cluster was refused: %v", err)
 	}

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
@@ -58,7 +58,7 @@ type AuditPage struct {
 	Gaps []AuditGap
 }
 
-// Audit returns records of the principal's own tenant. Errors are *refusal.Error.
+// Audit returns records of the principal's own tenant. Errors are *apierror.Error.
 func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
 	if err := s.Allow(p, tenancy.FunctionAuditRead); err != nil {
 		return AuditPage{}, err
@@ -67,13 +67,13 @@ func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) 
 	return s.auditPage(ctx, q, true)
 }
 
-// AuditAll returns records of all tenants, for administrators. Errors are *refusal.Error.
+// AuditAll returns records of all tenants, for administrators. Errors are *apierror.Error.
 func (s *Service) AuditAll(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
 	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
 		return AuditPage{}, err
 	}
 	if q.Tenant != "" && q.TenantName != "" {
-		return AuditPage{}, refusal.New(refusal.BadRequest, "tenant_id and tenant_name cannot be combined")
+		return AuditPage{}, apierror.New(apierror.BadRequest, "tenant_id and tenant_name cannot be combined")
 	}
 	if account, found := s.machine.Registry().AccountNamed(q.TenantName); found { // its former cells are asked by its id
 		q.Tenant = account.ID.String()
@@ -124,12 +124,12 @@ func (s *Service) tenantName(tenantID string) string {
 func (s *Service) auditPage(ctx context.Context, q AuditQuery, byTenant bool) (AuditPage, error) {
 	request := auditRequest{Tenant: q.Tenant, Limit: cmp.Or(q.Limit, defaultAuditPage), search: auditSearch{Action: q.Action, TenantName: q.TenantName, ByTenant: byTenant}}
 	if request.Limit < 0 || request.Limit > maxAuditPage {
-		return AuditPage{}, refusal.New(refusal.BadRequest, "limit must be between 1 and %d", maxAuditPage)
+		return AuditPage{}, apierror.New(apierror.BadRequest, "limit must be between 1 and %d", maxAuditPage)
 	}
 	if at, err := time.Parse(time.RFC3339Nano, q.Since); err == nil {
 		request.SinceMs = at.UnixMilli()
 	} else if request.From, err = openCursor(q.Since); err != nil {
-		return AuditPage{}, refusal.New(refusal.BadRequest, "since must be an RFC 3339 time, or the \"next\" cursor of an earlier page")
+		return AuditPage{}, apierror.New(apierror.BadRequest, "since must be an RFC 3339 time, or the \"next\" cursor of an earlier page")
 	} else {
 		request.SinceMs = int64(request.From[sinceInCursor])
 	}

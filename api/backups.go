@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // Backup writes a backup of the cluster or, unless tenant is "", of one tenant, with everything that was acknowledged before the
-// call. Errors are *refusal.Error; after one, what was written is not a valid backup.
+// call. Errors are *apierror.Error; after one, what was written is not a valid backup.
 func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string, out io.Writer) error {
 	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionBackup)
 	if err != nil {
@@ -30,12 +30,12 @@ func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string
 		only = account.ID
 	}
 	if registry.Incomplete(only) {
-		return refusal.New(refusal.Conflict, "Tenant %s was lost, and its import is unfinished, so this cluster may have only a part of it", only)
+		return apierror.New(apierror.Conflict, "Tenant %s was lost, and its import is unfinished, so this cluster may have only a part of it", only)
 	}
 	now := func() time.Time { return time.UnixMilli(s.node.Clocks().NowMs) } // as the log's entries are stamped
 	switch err := backup.Write(&backupStream{service: s, principal: p, out: out, throttle: exec.Background()}, s.machine, only, now); {
 	case errors.Is(err, fsm.ErrBusy):
-		return refusal.New(refusal.Overloaded, "backups: this node is already sending two backups")
+		return apierror.New(apierror.Overloaded, "backups: this node is already sending two backups")
 	case err != nil:
 		return s.Explain(err)
 	}

@@ -7,10 +7,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -19,9 +19,9 @@ const stuckAfter = `UNWIND range(1, 4) AS x CALL (x) { CREATE (:Stuck {x: x}) WI
 	UNWIND range(1, 1000000) AS a UNWIND range(1, 1000000) AS b WITH a WHERE a < 0 RETURN count(a) AS n } IN TRANSACTIONS OF 1 ROWS`
 
 // afterBatches checks an error after which batches have stayed.
-func afterBatches(t *testing.T, err error, code refusal.Code, batches uint64) *refusal.Error {
+func afterBatches(t *testing.T, err error, code apierror.Code, batches uint64) *apierror.Error {
 	t.Helper()
-	refused := &refusal.Error{}
+	refused := &apierror.Error{}
 	if !errors.As(err, &refused) || refused.Code != code || refused.More.Batches != batches {
 		t.Errorf("got %v after %d batches, want %s after %d", err, refused.More.Batches, code, batches)
 	}
@@ -48,7 +48,7 @@ func TestBatches_CommitOneByOne(t *testing.T) {
 			must(t, n, s.key, "MATCH (n) CALL (n) { DETACH DELETE n } IN TRANSACTIONS OF 3 ROWS")
 
 			_, err = ask(n, s.key, statement.Request{Query: "UNWIND [1, 2, 2, 3] AS x CALL (x) { CREATE (:Unique {x: x}) } IN TRANSACTIONS OF 1 ROWS"})
-			afterBatches(t, err, refusal.ConstraintViolation, 2)
+			afterBatches(t, err, apierror.ConstraintViolation, 2)
 			got = must(t, n, s.key, `UNWIND [3, 3, 4] AS x CALL (x) { CREATE (:Unique {x: x}) } IN TRANSACTIONS OF 1 ROWS ON ERROR CONTINUE REPORT STATUS AS s
 				RETURN s.committed AS c, s.errorMessage CONTAINS 'already' AS e`)
 			if want := "[true,null][false,true][true,null]"; got.text() != want {
@@ -61,7 +61,7 @@ func TestBatches_CommitOneByOne(t *testing.T) {
 			}
 			for range 2 { // the repetition would fail before its first batch
 				_, err = ask(n, s.key, statement.Request{Query: "UNWIND [70, 70] AS x CALL (x) { CREATE (:Unique {x: x}) } IN TRANSACTIONS OF 1 ROWS", IdempotencyKey: n.Name})
-				afterBatches(t, err, refusal.ConstraintViolation, 1)
+				afterBatches(t, err, apierror.ConstraintViolation, 1)
 			}
 			must(t, n, s.key, "MATCH (n) DETACH DELETE n")
 		})
@@ -74,7 +74,7 @@ func TestBatches_EndBetweenTwo(t *testing.T) {
 	rows := func(n int64) *value.Map { return value.NewMap([]string{"rows"}, []value.Value{value.Int(n)}) }
 	for i, n := range []*apitest.Node{s.leader, s.follower} {
 		_, err := ask(n, s.key, statement.Request{Query: stuckAfter, Parameters: rows(2), Timeout: time.Second})
-		if told := afterBatches(t, err, refusal.QueryLimitExceeded, 2); !strings.Contains(told.Detail, "2 batches") {
+		if told := afterBatches(t, err, apierror.QueryLimitExceeded, 2); !strings.Contains(told.Detail, "2 batches") {
 			t.Errorf("got the detail %q, want the number of batches", told.Detail)
 		}
 		stuck := run(n, s.key, "batches", statement.Request{Query: stuckAfter, Parameters: rows(3)})
@@ -85,7 +85,7 @@ func TestBatches_EndBetweenTwo(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		afterBatches(t, endedWith(t, stuck, killed, refusal.QueryKilled), refusal.QueryKilled, 3)
+		afterBatches(t, endedWith(t, stuck, killed, apierror.QueryKilled), apierror.QueryKilled, 3)
 	}
 }
 
@@ -95,7 +95,7 @@ func TestBatches_ALostAnswerIsNotRepeated(t *testing.T) {
 	lost := run(s.follower, s.key, "batches", statement.Request{Query: stuckAfter, Parameters: value.NewMap([]string{"rows"}, []value.Value{value.Int(1)})})
 	apitest.WaitFor(t, "a batch", func() bool { return s.count(t, s.third, "Stuck") == "[1]" })
 	s.Links.Sever(s.follower.Name, s.leader.Name)
-	endedWith(t, lost, time.Now(), refusal.UnknownOutcome)
+	endedWith(t, lost, time.Now(), apierror.UnknownOutcome)
 	if got := s.count(t, s.follower, "Stuck"); got != "[1]" {
 		t.Errorf("got %s nodes, want 1: the query ran again", got)
 	}
@@ -107,11 +107,11 @@ func TestBatches_InATransaction(t *testing.T) {
 		const batches = "UNWIND [1, 2] AS x CALL (x) { CREATE (:N) } IN TRANSACTIONS OF 1 ROWS RETURN count(*)"
 		s := newScene(t)
 		_, err := mustBegin(t, s.Cluster, s.key, transaction.TxSpec{}).run(batches)
-		wantCode(t, "in a transaction over HTTP", err, refusal.BadRequest)
+		wantCode(t, "in a transaction over HTTP", err, apierror.BadRequest)
 		for _, n := range []*apitest.Node{s.leader, s.follower} {
 			c := connection{t, n, s.key}
 			_, err := c.hold(transaction.TxSpec{}).run(batches)
-			wantCode(t, "in a connection's transaction", err, refusal.BadRequest)
+			wantCode(t, "in a connection's transaction", err, apierror.BadRequest)
 			first := c.hold(transaction.TxSpec{Implicit: true})
 			first.mustRun(batches, "[2]")
 			if done := first.mustCommit(); done.Bookmark == "" {
@@ -120,7 +120,7 @@ func TestBatches_InATransaction(t *testing.T) {
 			second := c.hold(transaction.TxSpec{Implicit: true})
 			second.mustRun("RETURN 1", "[1]")
 			_, err = second.run(batches)
-			wantCode(t, "after another query", err, refusal.BadRequest)
+			wantCode(t, "after another query", err, apierror.BadRequest)
 		}
 		if got := s.count(t, s.third, "N"); got != "[4]" {
 			t.Errorf("got %s nodes, want 4", got)

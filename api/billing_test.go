@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -27,7 +27,7 @@ func TestCompute_LeavesWaitsOut(t *testing.T) {
 			}
 		}
 		_, err := ask(l.at, l.key, statement.Request{Query: raiseFirst, Timeout: time.Second})
-		wantCode(l.T, "a wait for a lock", err, refusal.QueryLimitExceeded)
+		wantCode(l.T, "a wait for a lock", err, apierror.QueryLimitExceeded)
 		h.mustCommit()
 		time.Sleep(time.Minute)
 		usage, err := l.leader.Service.Components().Tenants.OwnUsage(l.Context(), apitest.Authenticate(l, l.leader, l.key))

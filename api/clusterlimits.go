@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// DatabaseLimit returns how many storage bytes each database may hold, as a strong read sees it. Errors are *refusal.Error.
+// DatabaseLimit returns how many storage bytes each database may hold, as a strong read sees it. Errors are *apierror.Error.
 func (s *Service) DatabaseLimit(ctx context.Context, p tenancy.Principal) (tenancy.Limit, error) {
 	if _, err := s.gate.Registry(ctx, p, tenancy.FunctionClusterRead); err != nil {
 		return tenancy.Limit{}, err
@@ -23,7 +23,7 @@ func (s *Service) DatabaseLimit(ctx context.Context, p tenancy.Principal) (tenan
 }
 
 // SetDatabaseLimit changes how many storage bytes each database may hold. A database above the limit keeps its data and
-// stops growing. Errors are *refusal.Error.
+// stops growing. Errors are *apierror.Error.
 func (s *Service) SetDatabaseLimit(ctx context.Context, p tenancy.Principal, limit tenancy.Limit) error {
 	if _, err := s.gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil {
 		return err
@@ -33,7 +33,7 @@ func (s *Service) SetDatabaseLimit(ctx context.Context, p tenancy.Principal, lim
 		bytes = tenancy.MaxLimit
 	}
 	if bytes == 0 {
-		return refusal.New(refusal.BadRequest, "max_database_bytes must be at least 1, or null for no limit")
+		return apierror.New(apierror.BadRequest, "max_database_bytes must be at least 1, or null for no limit")
 	}
 	_, err := s.operations.setDatabaseLimit.Do(ctx, p, bytes)
 	return err

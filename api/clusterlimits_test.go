@@ -6,9 +6,9 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -35,15 +35,15 @@ func TestDatabaseLimit_IsReplicatedAndLosesNothing(t *testing.T) {
 		}
 
 		wantEverywhere(nil, tenancy.NoLimit()) // the raise has lifted the limit of the first releases
-		if err := set(tenancy.LimitOf(0)); code(err) != refusal.BadRequest {
+		if err := set(tenancy.LimitOf(0)); code(err) != apierror.BadRequest {
 			t.Errorf("a limit of 0: got %v, want BAD_REQUEST", err)
 		}
 
 		must(t, follower, key, "UNWIND range(1, 100) AS i CREATE (:P {i: i})")
 		wantEverywhere(set(tenancy.LimitOf(100)), tenancy.LimitOf(100))
 		_, err := ask(follower, key, statement.Request{Query: "CREATE (:P)"})
-		var refused *refusal.Error
-		if !errors.As(err, &refused) || refused.Code != refusal.StorageQuotaExceeded || refused.Quota != "resident_bytes" || !strings.Contains(refused.Hint, "max_database_bytes") {
+		var refused *apierror.Error
+		if !errors.As(err, &refused) || refused.Code != apierror.StorageQuotaExceeded || refused.Quota != "resident_bytes" || !strings.Contains(refused.Hint, "max_database_bytes") {
 			t.Errorf("growth above the limit: got %+v, want the quota resident_bytes and a hint", err)
 		}
 		must(t, follower, key, "MATCH (p:P {i: 1}) DELETE p")

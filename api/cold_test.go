@@ -11,11 +11,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/api/transfer/step"
 )
@@ -69,7 +69,7 @@ func TestColdTenant_RequestsEndWhileItLoads(t *testing.T) {
 	}
 	for name, request := range requests {
 		ctx, cancel := patient()
-		wantSaid(t, name, request(ctx, short), refusal.QueryLimitExceeded, refusal.LimitTimeout)
+		wantSaid(t, name, request(ctx, short), apierror.QueryLimitExceeded, apierror.LimitTimeout)
 		if ctx.Err() != nil {
 			t.Fatalf("%s has ignored its time limit", name)
 		}
@@ -89,7 +89,7 @@ func TestColdTenant_RequestsEndWhileItLoads(t *testing.T) {
 	}
 	for name, request := range requests {
 		ctx, cancel := context.WithTimeout(t.Context(), short)
-		if err := request(ctx, 0); err == nil || code(err) == refusal.Internal {
+		if err := request(ctx, 0); err == nil || code(err) == apierror.Internal {
 			t.Errorf("%s that its client has left: got %v", name, err)
 		}
 		cancel()

@@ -5,9 +5,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // TestPlane_AnEventWaitsForALeader, as long as any other request does.
@@ -22,7 +22,7 @@ func TestPlane_AnEventWaitsForALeader(t *testing.T) {
 		c.Nodes[0].Reopen()
 		began := time.Now()
 		err := c.Nodes[0].Service.HubEvent(t.Context(), hub.Event())
-		if took := time.Since(began); err == nil || refusal.CodeOf(err) != refusal.NotReady || took > leader.Patience+time.Second {
+		if took := time.Since(began); err == nil || apierror.CodeOf(err) != apierror.NotReady || took > leader.Patience+time.Second {
 			t.Errorf("without a majority: got %v after %v, want NOT_READY after about %v", err, took, leader.Patience)
 		}
 

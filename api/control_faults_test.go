@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // TestPlane_ABadHubCostsKnownTenantsNothing: the hub is slow, fails, loses answers, and repeats or reorders them. Requests
@@ -31,7 +31,7 @@ func TestPlane_ABadHubCostsKnownTenantsNothing(t *testing.T) {
 			for _, n := range c.Nodes {
 				if got := codeOfQuery(t, n, key, "CREATE (n)"); got == "" {
 					admitted++
-				} else if got != refusal.RateLimitExceeded {
+				} else if got != apierror.RateLimitExceeded {
 					t.Errorf("with faults %s: got %q, want only RATE_LIMIT_EXCEEDED", faults, got)
 				}
 			}

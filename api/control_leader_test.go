@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -28,7 +28,7 @@ func TestPlane_ThroughTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := codeOfQuery(t, follower, unknown.Reveal(), "RETURN 1"); got != refusal.InvalidToken {
+	if got := codeOfQuery(t, follower, unknown.Reveal(), "RETURN 1"); got != apierror.InvalidToken {
 		t.Errorf("a key that the hub does not know: got %q, want INVALID_TOKEN", got)
 	}
 	fresh := false
@@ -124,8 +124,8 @@ func TestPlane_RefusesEventsWithoutASecret(t *testing.T) {
 	t.Parallel()
 	hub := apitest.StartHub(t)
 	c := apitest.StartWith(t, 1, apitest.Options{Control: hub.Settings(func(s *control.Settings) { s.Verifier = nil })})
-	var refused *refusal.Error
-	if err := c.Nodes[0].Service.HubEvent(t.Context(), hub.Event()); !errors.As(err, &refused) || refused.Code != refusal.InvalidToken {
+	var refused *apierror.Error
+	if err := c.Nodes[0].Service.HubEvent(t.Context(), hub.Event()); !errors.As(err, &refused) || refused.Code != apierror.InvalidToken {
 		t.Errorf("got %v, want INVALID_TOKEN", err)
 	}
 }

@@ -11,10 +11,10 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -30,13 +30,13 @@ func (nowhere) Columns([]string) error { return nil }
 func (nowhere) Row([]byte) error { return nil }
 
 // codeOfQuery returns the code with which a node refuses a key's query, "" for none.
-func codeOfQuery(t *testing.T, n *apitest.Node, key, text string) refusal.Code {
+func codeOfQuery(t *testing.T, n *apitest.Node, key, text string) apierror.Code {
 	t.Helper()
 	principal, err := n.Service.Authenticate(key)
 	if err == nil {
 		_, err = n.Service.Cypher(t.Context(), statement.Request{Principal: principal, Query: text, Route: "POST /cypher", ArrivedMs: time.Now().UnixMilli()}, nowhere{})
 	}
-	var refused *refusal.Error
+	var refused *apierror.Error
 	switch {
 	case err == nil:
 		return ""
@@ -56,7 +56,7 @@ func event(t *testing.T, n *apitest.Node, hub *apitest.Hub) time.Time {
 }
 
 // soon waits until every node answers with the code, and checks the time since the event was answered.
-func soon(t *testing.T, c *apitest.Cluster, since time.Time, key string, want refusal.Code) {
+func soon(t *testing.T, c *apitest.Cluster, since time.Time, key string, want apierror.Code) {
 	t.Helper()
 	for _, n := range c.Nodes {
 		apitest.WaitFor(t, "code "+string(want), func() bool { return codeOfQuery(t, n, key, "MATCH (n) RETURN count(n)") == want })
@@ -85,7 +85,7 @@ func TestPlane_TheLifeOfAUser(t *testing.T) {
 			t.Fatalf("a new user's key was refused: %v", err)
 		}
 		soon(t, c, time.Now(), key, "")
-		if got := codeOfQuery(t, follower, key, "CREATE (n)"); got != refusal.FunctionNotAllowed {
+		if got := codeOfQuery(t, follower, key, "CREATE (n)"); got != apierror.FunctionNotAllowed {
 			t.Errorf("a write with a read-only key: got %q, want FUNCTION_NOT_ALLOWED", got)
 		}
 		account := c.Operator(t, follower)
@@ -95,15 +95,15 @@ func TestPlane_TheLifeOfAUser(t *testing.T) {
 		}
 
 		hub.Change(user, `{"status":"suspended"}`)
-		soon(t, c, event(t, follower, hub), key, refusal.TenantSuspended)
+		soon(t, c, event(t, follower, hub), key, apierror.TenantSuspended)
 		hub.Change(user, `{"status":"active"}`)
 		soon(t, c, event(t, c.Leader(t), hub), key, "")
 		hub.Revoke(token, keyID)
-		soon(t, c, event(t, follower, hub), key, refusal.InvalidToken)
+		soon(t, c, event(t, follower, hub), key, apierror.InvalidToken)
 		_, second := hub.Key(token, "")
 		soon(t, c, event(t, follower, hub), second, "")
 		hub.Change(user, `{"status":"deleted"}`)
-		soon(t, c, event(t, follower, hub), second, refusal.InvalidToken)
+		soon(t, c, event(t, follower, hub), second, apierror.InvalidToken)
 
 		status, err := follower.Service.ControlStatus(t.Context(), c.Operator(t, follower))
 		if err != nil || status.State != hivehub.StateFresh || status.Breaker != hivehub.BreakerClosed {
@@ -130,11 +130,11 @@ func TestPlane_UnknownKeysAreAskedForOnce(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := codeOfQuery(t, n, key.Reveal(), "RETURN 1"); got != refusal.InvalidToken {
+			if got := codeOfQuery(t, n, key.Reveal(), "RETURN 1"); got != apierror.InvalidToken {
 				t.Fatalf("an unknown key: got %q, want INVALID_TOKEN", got)
 			}
 		}
-		if got := codeOfQuery(t, n, wrong, "RETURN 1"); got != refusal.InvalidToken {
+		if got := codeOfQuery(t, n, wrong, "RETURN 1"); got != apierror.InvalidToken {
 			t.Fatalf("a malformed key: got %q, want INVALID_TOKEN", got)
 		}
 	}
@@ -196,10 +196,10 @@ func TestPlane_StaleThenExpired(t *testing.T) {
 		state(hivehub.StateExpired)
 		for _, one := range []struct {
 			plan, query string
-			want        refusal.Code
+			want        apierror.Code
 		}{
-			{"pro", "MATCH (n) RETURN count(n)", ""}, {"pro", "CREATE (n)", refusal.ControlPlaneExpired}, {"pro", "CREATE INDEX FOR (n:A) ON (n.x)", refusal.ControlPlaneExpired},
-			{"free", "MATCH (n) RETURN count(n)", refusal.ControlPlaneExpired}, {"enterprise", "CREATE (n)", ""},
+			{"pro", "MATCH (n) RETURN count(n)", ""}, {"pro", "CREATE (n)", apierror.ControlPlaneExpired}, {"pro", "CREATE INDEX FOR (n:A) ON (n.x)", apierror.ControlPlaneExpired},
+			{"free", "MATCH (n) RETURN count(n)", apierror.ControlPlaneExpired}, {"enterprise", "CREATE (n)", ""},
 		} {
 			if got := codeOfQuery(t, n, keys[one.plan], one.query); got != one.want {
 				t.Errorf("expired, plan %s, %s: got %q, want %q", one.plan, one.query, got, one.want)
@@ -243,8 +243,8 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 		},
 		"delete": func() error { return n.Service.Components().Tenants.Delete(t.Context(), operator, id) },
 	} {
-		var refused *refusal.Error
-		if err := do(); !errors.As(err, &refused) || refused.Code != refusal.Conflict {
+		var refused *apierror.Error
+		if err := do(); !errors.As(err, &refused) || refused.Code != apierror.Conflict {
 			t.Errorf("%s: got %v, want CONFLICT", what, err)
 		}
 	}
@@ -260,7 +260,7 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 	}
 	hub.Change(user, `{"quota":{"max_nodes":77}}`)
 	event(t, n, hub)
-	if got := codeOfQuery(t, n, key, "RETURN 1"); got != refusal.TenantSuspended {
+	if got := codeOfQuery(t, n, key, "RETURN 1"); got != apierror.TenantSuspended {
 		t.Errorf("after a change of limits at the hub: got %q, want the tenant still suspended by the operator", got)
 	}
 	if err := setStatus(tenancy.StatusActive); err != nil {
@@ -279,7 +279,7 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 	if err := n.Service.HubEvent(t.Context(), hub.Event()); err != nil {
 		t.Fatal(err)
 	}
-	if got := codeOfQuery(t, n, key, "RETURN 1"); got != refusal.InvalidToken {
+	if got := codeOfQuery(t, n, key, "RETURN 1"); got != apierror.InvalidToken {
 		t.Errorf("after a pull: got %q for a revoked key, want INVALID_TOKEN", got)
 	}
 }
@@ -300,8 +300,8 @@ func TestPlane_ForgedEventsAskNobody(t *testing.T) {
 	} {
 		forged := good
 		change(&forged)
-		var refused *refusal.Error
-		if err := n.Service.HubEvent(t.Context(), forged); !errors.As(err, &refused) || refused.Code != refusal.InvalidToken {
+		var refused *apierror.Error
+		if err := n.Service.HubEvent(t.Context(), forged); !errors.As(err, &refused) || refused.Code != apierror.InvalidToken {
 			t.Errorf("%s: got %v, want INVALID_TOKEN", name, err)
 		}
 	}

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -35,21 +35,21 @@ func TestControlPlane_AHubThatFails(t *testing.T) {
 		const read, write = "MATCH (n) RETURN count(n) AS n", "CREATE (:A)"
 		for what, one := range map[string]struct {
 			request statement.Request
-			want    refusal.Code
+			want    apierror.Code
 		}{
 			"a read":                   {statement.Request{Query: read}, ""},
-			"a write":                  {statement.Request{Query: write}, refusal.ControlPlaneExpired},
+			"a write":                  {statement.Request{Query: write}, apierror.ControlPlaneExpired},
 			"a tool's read":            {statement.Request{Query: read, Function: tenancy.FunctionMCPReadCypher}, ""},
-			"a write by a tool's read": {statement.Request{Query: write, Function: tenancy.FunctionMCPReadCypher}, refusal.ControlPlaneExpired},
+			"a write by a tool's read": {statement.Request{Query: write, Function: tenancy.FunctionMCPReadCypher}, apierror.ControlPlaneExpired},
 		} {
 			_, err := ask(n, key, one.request)
 			wantCode(t, what, err, one.want)
 		}
 		plan, second := "enterprise", func(_ any, err error) error { return err }
-		wantCode(t, "a new tenant", second(s.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: "bob"})), refusal.ControlPlaneExpired)
-		wantCode(t, "a user's tenant", second(s.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: "bob", UserID: "u"})), refusal.Conflict)
-		wantCode(t, "another plan", second(s.Components().Tenants.Update(ctx, operator, tenants.Change{ID: account, Plan: &plan})), refusal.Conflict)
-		wantCode(t, "an end of the tenant", s.Components().Tenants.Delete(ctx, operator, account), refusal.Conflict)
+		wantCode(t, "a new tenant", second(s.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: "bob"})), apierror.ControlPlaneExpired)
+		wantCode(t, "a user's tenant", second(s.Components().Tenants.Create(ctx, operator, tenants.Spec{Name: "bob", UserID: "u"})), apierror.Conflict)
+		wantCode(t, "another plan", second(s.Components().Tenants.Update(ctx, operator, tenants.Change{ID: account, Plan: &plan})), apierror.Conflict)
+		wantCode(t, "an end of the tenant", s.Components().Tenants.Delete(ctx, operator, account), apierror.Conflict)
 		if refused := n.Figure("nexus_hub_expired_refusals_total"); refused < 2 {
 			t.Errorf("got %v refusals in the metrics, want at least 2", refused)
 		}

@@ -12,10 +12,10 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -75,7 +75,7 @@ func TestService_CutOffFromTheOthers(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), apitest.Patience)
 				defer cancel()
 				began := time.Now()
-				if err := call(ctx); code(err) != refusal.NoLeader {
+				if err := call(ctx); code(err) != apierror.NoLeader {
 					t.Errorf("%s: got %v, want NO_LEADER", what, err)
 				}
 				if took := time.Since(began); took > 15*time.Second {
@@ -85,14 +85,14 @@ func TestService_CutOffFromTheOthers(t *testing.T) {
 		}
 		all.Wait()
 		elsewhere := c.Leader(t).Raft.Self().ID + ".1"
-		wantCode(t, "the end of a text elsewhere", s.Activity().Kill(t.Context(), op, elsewhere), refusal.NotReady)
-		apitest.WaitFor(t, "no more authorizing", func() bool { _, err := s.Authenticate(key); return code(err) == refusal.AuthStale })
+		wantCode(t, "the end of a text elsewhere", s.Activity().Kill(t.Context(), op, elsewhere), apierror.NotReady)
+		apitest.WaitFor(t, "no more authorizing", func() bool { _, err := s.Authenticate(key); return code(err) == apierror.AuthStale })
 		unheard, _, err := tenancy.GenerateKey(tenancy.KeyLive, rand.Reader)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for credential, want := range map[string]refusal.Code{ // a key that it may not know yet is not called invalid
-			unheard.Reveal(): refusal.AuthStale, "no key": refusal.InvalidToken, "": refusal.AuthenticationRequired,
+		for credential, want := range map[string]apierror.Code{ // a key that it may not know yet is not called invalid
+			unheard.Reveal(): apierror.AuthStale, "no key": apierror.InvalidToken, "": apierror.AuthenticationRequired,
 		} {
 			_, err := s.Authenticate(credential)
 			wantCode(t, "a credential at a node that is behind", err, want)
@@ -135,22 +135,22 @@ func TestService_AFollowerWhoseMachineHangs(t *testing.T) {
 			t.Errorf("a read that fails: got %v, want %v as on the leader", err, there)
 		}
 		_, err = s.Cypher(ctx, statement.Request{Principal: p, Query: read, Bookmark: made.summary.Bookmark, Timeout: 50 * time.Millisecond}, &answer{})
-		wantCode(t, "a read at a bookmark", err, refusal.Stale)
+		wantCode(t, "a read at a bookmark", err, apierror.Stale)
 		hurried, end := context.WithTimeout(ctx, time.Second)
 		defer end()
 		_, err = s.Components().Tenants.Create(hurried, op, tenants.Spec{Name: "bob"})
-		wantCode(t, "a tenant that was made elsewhere", err, refusal.UnknownOutcome)
+		wantCode(t, "a tenant that was made elsewhere", err, apierror.UnknownOutcome)
 		if _, err := c.leader.Service.CreateDatabase(ctx, apitest.Authenticate(t, c.leader, c.key), "newer", nil); err != nil {
 			t.Fatal(err)
 		}
 		moment, over := context.WithTimeout(ctx, 50*time.Millisecond)
 		defer over()
 		_, err = s.Cypher(moment, statement.Request{Principal: p, Query: read, Database: "newer"}, &answer{})
-		wantCode(t, "a database that was made elsewhere", err, refusal.Stale)
+		wantCode(t, "a database that was made elsewhere", err, apierror.Stale)
 		apitest.WaitFor(t, "the word that it is behind", func() bool { return strings.Contains(s.Ready().Reason, "behind the leader") })
 		release()
 		_, err = s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "bob"})
-		wantCode(t, "the tenant again", err, refusal.AlreadyExists)
+		wantCode(t, "the tenant again", err, apierror.AlreadyExists)
 		if _, err := ask(c.follower, c.key, statement.Request{Query: read, Database: "newer"}); err != nil {
 			t.Errorf("the new database is still unknown: %v", err)
 		}
@@ -257,7 +257,7 @@ func TestService_StopsWithoutAMajority(t *testing.T) {
 					s.Links.Heal(s.leader.Name)
 					t.Fatal("the node does not stop without a majority")
 				}
-				if got := code(write.err); got != refusal.UnknownOutcome && got != refusal.NoLeader { // NoLeader if the machine was too slow to accept it
+				if got := code(write.err); got != apierror.UnknownOutcome && got != apierror.NoLeader { // NoLeader if the machine was too slow to accept it
 					t.Errorf("a write with an open outcome: got %v, want UNKNOWN_OUTCOME or NO_LEADER", write.err)
 				}
 			})
@@ -280,7 +280,7 @@ func TestService_AnswersWritesThatNoLeaderCanSettle(t *testing.T) {
 		s.Links.Isolate(s.leader.Name)
 		ctx, cancel := context.WithTimeout(t.Context(), 45*time.Second)
 		defer cancel()
-		if wantCode(t, "a write in the log of a former leader", write(ctx, s.leader), refusal.UnknownOutcome); ctx.Err() != nil {
+		if wantCode(t, "a write in the log of a former leader", write(ctx, s.leader), apierror.UnknownOutcome); ctx.Err() != nil {
 			t.Error("the write ended only when its client gave up")
 		}
 		s.Links.Heal(s.leader.Name)

@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -53,7 +53,7 @@ func (s *Service) DropDatabase(ctx context.Context, p tenancy.Principal, name st
 		return s.Explain(err)
 	}
 	if tenancy.CanonicalDatabase(name) == tenancy.DefaultDatabase {
-		return refusal.New(refusal.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
+		return apierror.New(apierror.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
 	}
 	if err := s.checkExistence(ctx, p, name, true); err != nil {
 		return s.Explain(err)
@@ -81,7 +81,7 @@ func refuseAlias(name string) error {
 	if name != tenancy.DatabaseAlias {
 		return nil
 	}
-	return refusal.New(refusal.AlreadyExists, "%q is another name for the database %q", name, tenancy.DefaultDatabase)
+	return apierror.New(apierror.AlreadyExists, "%q is another name for the database %q", name, tenancy.DefaultDatabase)
 }
 
 // checkExistence refuses, before anything is charged, to create a database that exists or to drop one that does not. If this
@@ -142,7 +142,7 @@ func (s *Service) createDatabase(ctx context.Context, p tenancy.Principal, name 
 
 func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name string) (struct{}, uint64, error) {
 	if tenancy.CanonicalDatabase(name) == tenancy.DefaultDatabase {
-		return struct{}{}, 0, refusal.New(refusal.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
+		return struct{}{}, 0, apierror.New(apierror.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
 	}
 	database, err := admission.FindDatabaseFor(s.machine.Registry(), p, name)
 	if err != nil {
@@ -155,7 +155,7 @@ func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name st
 }
 
 // inspect shows the version of a database that a strong read sees now, if the principal may use the function. look runs in time slices of
-// the tenant, must not block, and should call pace regularly. Errors are *refusal.Error.
+// the tenant, must not block, and should call pace regularly. Errors are *apierror.Error.
 func (s *Service) inspect(ctx context.Context, p tenancy.Principal, function tenancy.Function, name string, look func(g *graph.Graph, pace func() error) error) error {
 	registry, err := s.gate.Registry(ctx, p, function)
 	if err != nil {

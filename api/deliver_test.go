@@ -3,9 +3,9 @@ package api_test
 import (
 	"testing"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	queries "github.com/hivellm/nexus/api/running"
 )
 
@@ -20,6 +20,6 @@ func TestWrite_IsNotRetryableOnceApplied(t *testing.T) {
 	for _, n := range c.Nodes {
 		request := statement.Request{Principal: apitest.Authenticate(t, n, key), Query: "CREATE (n:Once) RETURN n"}
 		_, err := n.Service.Cypher(t.Context(), request, &noMemory{})
-		wantCode(t, "at "+n.Name, err, refusal.AnswerLost)
+		wantCode(t, "at "+n.Name, err, apierror.AnswerLost)
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -57,7 +57,7 @@ func TestNarrowKeys_HoldOnEveryNode(t *testing.T) {
 			}
 			for _, n := range c.Nodes {
 				must(t, n, narrow.Text, "CREATE (:Sale)")
-				if _, err := ask(n, narrow.Text, statement.Request{Query: "CREATE (:Sale)", Database: "default"}); code(err) != refusal.FunctionNotAllowed {
+				if _, err := ask(n, narrow.Text, statement.Request{Query: "CREATE (:Sale)", Database: "default"}); code(err) != apierror.FunctionNotAllowed {
 					t.Errorf("key %d on %s, in another database: got %v, want FUNCTION_NOT_ALLOWED", i, n.Name, err)
 				}
 			}
@@ -97,7 +97,7 @@ func TestDerivedKey_EndsWithItsTimeOrItsParent(t *testing.T) {
 			time.Sleep(time.Second) // for the followers to apply
 			synctest.Wait()
 			for _, n := range c.Nodes {
-				if _, err := n.Service.Authenticate(key); want && err != nil || !want && code(err) != refusal.InvalidToken {
+				if _, err := n.Service.Authenticate(key); want && err != nil || !want && code(err) != apierror.InvalidToken {
 					t.Errorf("%s, on %s: got the error %v, want the key to work: %t", when, n.Name, err, want)
 				}
 			}
@@ -136,7 +136,7 @@ func TestDerivedKey_ARunningQueryEndsWithIt(t *testing.T) {
 	_, key := c.Tenant(t, "acme")
 	child := derive(t, c.Nodes[0], key, keys.DerivedSpec{Lifetime: time.Second})
 	const endless = "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a + b < 0 RETURN count(*)"
-	if _, err := ask(c.Nodes[0], child.Text, statement.Request{Query: endless}); code(err) != refusal.InvalidToken {
+	if _, err := ask(c.Nodes[0], child.Text, statement.Request{Query: endless}); code(err) != apierror.InvalidToken {
 		t.Errorf("got %v, want INVALID_TOKEN", err)
 	}
 }

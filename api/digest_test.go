@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -107,7 +107,7 @@ func TestDigests_DamagedFollowerIsMadeWhole(t *testing.T) {
 	c := newInfirmary(t, 0)
 	n := c.Follower(t)
 	c.harm(t, n)
-	if got, err := local(n, c.key); code(err) != refusal.DatabaseUnavailable {
+	if got, err := local(n, c.key); code(err) != apierror.DatabaseUnavailable {
 		t.Fatalf("a local read of the damaged copy: got %v and error %v, want DATABASE_UNAVAILABLE", got, err)
 	}
 	if got := must(t, n, c.key, look).text(); got != `["`+soundText+`"]` {
@@ -164,12 +164,12 @@ func TestDigests_NoMajorityIsReadOnly(t *testing.T) {
 	}
 	c.harm(t, sick)
 	silent.Stop(t)
-	if _, err := local(sick, c.key); code(err) != refusal.DatabaseUnavailable {
+	if _, err := local(sick, c.key); code(err) != apierror.DatabaseUnavailable {
 		t.Fatalf("a local read of the damaged copy: got %v, want DATABASE_UNAVAILABLE", err)
 	}
 	apitest.WaitFor(t, "a refused write", func() bool {
 		_, err := ask(sick, c.key, statement.Request{Query: "CREATE (:Refused)"})
-		return code(err) == refusal.DatabaseUnavailable
+		return code(err) == apierror.DatabaseUnavailable
 	})
 	must(t, sick, c.well, "CREATE (:Taken)")
 	for _, n := range []*apitest.Node{leader, sick} {

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -55,9 +55,9 @@ func (e exits) must(via *apitest.Node, step func(*api.Service, context.Context, 
 	return d
 }
 
-func (e exits) refused(err error, code refusal.Code, detail string) {
+func (e exits) refused(err error, code apierror.Code, detail string) {
 	e.t.Helper()
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if !errors.As(err, &refused) {
 		e.t.Fatalf("got %v, want %s with %q", err, code, detail)
 	}
@@ -95,7 +95,7 @@ func TestMembers_Leave(t *testing.T) {
 		}
 		e.await(via, follower.Name, members.DrainUnder, "1 requests left")
 		_, err = follower.Service.Enter(tenancy.FunctionCypherRead)
-		e.refused(err, refusal.Draining, "another node")
+		e.refused(err, apierror.Draining, "another node")
 		if r := follower.Service.Ready(); r.Ready || !strings.Contains(r.Reason, "drained") {
 			t.Fatalf("a node that is being drained: got readiness %+v, want not ready", r)
 		}
@@ -110,7 +110,7 @@ func TestMembers_Leave(t *testing.T) {
 		if d := e.must(follower, (*api.Service).DrainOf, follower.Name); d.State != members.DrainUnder || d.Requests != 1 {
 			t.Fatalf("the node's own view: got %+v, want a drain in progress with 1 request", d)
 		}
-		e.refused(via.Service.TransferLeadership(t.Context(), c.Operator(t, via), follower.Name), refusal.Conflict, "cannot lead")
+		e.refused(via.Service.TransferLeadership(t.Context(), c.Operator(t, via), follower.Name), apierror.Conflict, "cannot lead")
 		if d := e.must(via, (*api.Service).UndrainMember, follower.Name); d.State != members.DrainNone {
 			t.Fatalf("after cancelling: got %+v, want no drain", d)
 		}
@@ -153,10 +153,10 @@ func TestMembers_Leave(t *testing.T) {
 		e.await(via, e.id(leader), members.DrainRemoved, "")
 		<-leader.Raft.Removed()
 		_, err = e.ask(leader, (*api.Service).DrainOf, e.id(leader))
-		e.refused(err, refusal.Draining, "another node")
+		e.refused(err, apierror.Draining, "another node")
 		apitest.WaitFor(t, "the configuration without it", func() bool { member, _ := via.Raft.Membership().Suffrage(e.id(leader)); return !member })
 		_, err = e.ask(via, (*api.Service).UndrainMember, e.id(leader))
-		e.refused(err, refusal.Conflict, "removed from this cluster for good")
+		e.refused(err, apierror.Conflict, "removed from this cluster for good")
 
 		// Of the three that remain, one is cut off. No other node can be drained now, the silent one can be removed, a live one
 		// cannot.
@@ -169,14 +169,14 @@ func TestMembers_Leave(t *testing.T) {
 			}
 		}
 		_, err = e.ask(next, (*api.Service).RemoveMember, other.Name)
-		e.refused(err, refusal.Conflict, "nexus cluster drain "+other.Name)
+		e.refused(err, apierror.Conflict, "nexus cluster drain "+other.Name)
 		c.Links.Isolate(dead.Name)
 		apitest.WaitFor(t, "its silence", func() bool { return next.Raft.Status(t.Context()).FailuresTolerated == 0 })
 		_, err = e.ask(next, (*api.Service).DrainMember, other.Name)
-		e.refused(err, refusal.Conflict, "of the 2 voters that remain 2 must answer, and 1 does ("+dead.Name+" does not)")
-		e.refused(err, refusal.Conflict, "nexus cluster remove "+dead.Name)
+		e.refused(err, apierror.Conflict, "of the 2 voters that remain 2 must answer, and 1 does ("+dead.Name+" does not)")
+		e.refused(err, apierror.Conflict, "nexus cluster remove "+dead.Name)
 		_, err = e.ask(next, (*api.Service).DrainMember, "nobody")
-		e.refused(err, refusal.NotFound, "nobody")
+		e.refused(err, apierror.NotFound, "nobody")
 		if d := e.must(next, (*api.Service).RemoveMember, e.id(dead)); d.State != members.DrainRemoved || d.Voters != 2 || d.FailuresTolerated != 0 {
 			t.Fatalf("after the removal: got %+v, want it removed, with 2 voters and no failure tolerated", d)
 		}

@@ -8,10 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // endless is a query that would run for minutes.
@@ -83,12 +83,12 @@ func TestDrop_EndsWhatRuns(t *testing.T) {
 		dropped := time.Now()
 		for _, r := range started {
 			r.what += " in a dropped " + one.what
-			endedWith(t, r, dropped, refusal.NotFound)
+			endedWith(t, r, dropped, apierror.NotFound)
 		}
 		if err := leader.Service.Activity().Kill(t.Context(), c.Operator(t, leader), listed(t, c, leader, 1)[0].ID); err != nil {
 			t.Fatal(err)
 		}
-		endedWith(t, survivor, time.Now(), refusal.QueryKilled)
+		endedWith(t, survivor, time.Now(), apierror.QueryKilled)
 	}
 }
 
@@ -103,9 +103,9 @@ func TestDrop_RefusesWhatIsOnItsWay(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := askAs(s.follower, admitted, statement.Request{Query: "CREATE (:Late)"})
-		wantCode(t, "a write", err, refusal.InvalidToken)
+		wantCode(t, "a write", err, apierror.InvalidToken)
 		_, err = s.follower.Service.Transactions().Begin(t.Context(), admitted, transaction.TxSpec{})
-		wantCode(t, "a transaction", err, refusal.InvalidToken)
+		wantCode(t, "a transaction", err, apierror.InvalidToken)
 	})
 }
 

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -36,7 +36,7 @@ func TestService_RefusesEveryRequestWhenTheMonthIsUsedUp(t *testing.T) {
 	}
 	apitest.WaitFor(t, "the month used up", func() bool {
 		_, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x"})
-		return code(err) == refusal.QuotaExceeded
+		return code(err) == apierror.QuotaExceeded
 	})
 	second := func(_ any, err error) error { return err }
 	request := statement.Request{Principal: ann, Query: "RETURN 1 AS x", Route: "POST /tx/{id}", ArrivedMs: time.Now().UnixMilli()}
@@ -44,8 +44,8 @@ func TestService_RefusesEveryRequestWhenTheMonthIsUsedUp(t *testing.T) {
 		"a statement": second(s.Transactions().Cypher(ctx, begun.ID, request, &answer{})), "a database": second(s.CreateDatabase(ctx, ann, "more", nil)),
 		"a database dropped": s.DropDatabase(ctx, ann, "held", nil), "a tool": second(s.ToolSchema(ctx, ann, "", nil)),
 	} {
-		var refused *refusal.Error
-		if !errors.As(err, &refused) || refused.Code != refusal.QuotaExceeded || refused.Quota != "requests_per_month" || refused.Limit != 1 || refused.RetryAfter() == 0 {
+		var refused *apierror.Error
+		if !errors.As(err, &refused) || refused.Code != apierror.QuotaExceeded || refused.Quota != "requests_per_month" || refused.Limit != 1 || refused.RetryAfter() == 0 {
 			t.Errorf("%s: got %v, want QUOTA_EXCEEDED for requests_per_month with limit 1", what, err)
 		}
 	}
@@ -83,8 +83,8 @@ func TestService_ANodeThatIsGrantedNoMore(t *testing.T) {
 				for spent := 0; err == nil && spent < 100_000; spent++ {
 					err = charge(t.Context(), p, true)
 				}
-				var refused *refusal.Error
-				if !errors.As(err, &refused) || refused.Code != refusal.RateLimitExceeded || refused.Quota != quota || refused.Limit != 100_000 ||
+				var refused *apierror.Error
+				if !errors.As(err, &refused) || refused.Code != apierror.RateLimitExceeded || refused.Quota != quota || refused.Limit != 100_000 ||
 					refused.Used >= refused.Limit || refused.ResetsAtMs == 0 || refused.RetryAfter() == 0 {
 					t.Fatalf("got %+v, want a retryable refusal with the quota's numbers", err)
 				}

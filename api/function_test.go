@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -41,19 +41,19 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 			name, key, query string
 			function         tenancy.Function
 			readOnly         bool
-			want             refusal.Code
+			want             apierror.Code
 		}{
 			{"a tool's write", tools, "CREATE (:A)", write, false, ""},
 			{"a tool's read", tools, "MATCH (n) RETURN count(n)", read, true, ""},
-			{"a tool's key at /cypher", tools, "CREATE (:A)", tenancy.Function{}, false, refusal.FunctionNotAllowed},
-			{"another key's tool", queries, "CREATE (:A)", write, false, refusal.FunctionNotAllowed},
-			{"a write of a reader", tools, "MATCH (n) SET n.x = 1", read, true, refusal.BadRequest},
-			{"an index of a reader", tools, "CREATE INDEX FOR (a:A) ON (a.x)", read, true, refusal.BadRequest},
-			{"a write behind a union", tools, "RETURN 1 AS x UNION CREATE (a:A) RETURN 2 AS x", read, true, refusal.BadRequest},
-			{"a write in a subquery", tools, "CALL { CREATE (:A) } RETURN 1", read, true, refusal.BadRequest},
+			{"a tool's key at /cypher", tools, "CREATE (:A)", tenancy.Function{}, false, apierror.FunctionNotAllowed},
+			{"another key's tool", queries, "CREATE (:A)", write, false, apierror.FunctionNotAllowed},
+			{"a write of a reader", tools, "MATCH (n) SET n.x = 1", read, true, apierror.BadRequest},
+			{"an index of a reader", tools, "CREATE INDEX FOR (a:A) ON (a.x)", read, true, apierror.BadRequest},
+			{"a write behind a union", tools, "RETURN 1 AS x UNION CREATE (a:A) RETURN 2 AS x", read, true, apierror.BadRequest},
+			{"a write in a subquery", tools, "CALL { CREATE (:A) } RETURN 1", read, true, apierror.BadRequest},
 		} {
 			_, err := ask(n, one.key, statement.Request{Query: one.query, Function: one.function, ReadOnly: one.readOnly})
-			var refused *refusal.Error
+			var refused *apierror.Error
 			if errors.As(err, &refused); err == nil && one.want != "" || err != nil && (refused == nil || refused.Code != one.want) {
 				t.Errorf("%s on %s: got %v, want %q", one.name, n.Name, err, one.want)
 			}
@@ -79,22 +79,22 @@ func TestCypher_InnerQueriesNeedTheSameFunction(t *testing.T) {
 		t.Fatal(err)
 	}
 	apitest.Authenticate(t, n, made.Text)
-	for text, want := range map[string]refusal.Code{
+	for text, want := range map[string]apierror.Code{
 		"CALL apoc.cypher.run('RETURN 1 AS x', {})":                                                                 "",
-		"CALL apoc.cypher.run('CREATE (n) RETURN n', {})":                                                           refusal.QuerySemantic,
-		"CALL apoc.when(true, 'CREATE (n) RETURN n')":                                                               refusal.QuerySemantic,
-		"RETURN apoc.cypher.runFirstColumnMany('CREATE (n) RETURN n', {}) AS n":                                     refusal.QuerySemantic,
-		"CALL apoc.cypher.run('CALL apoc.cypher.doIt(\"CREATE (n) RETURN n\", {})', {})":                            refusal.QuerySemantic,
-		"CALL apoc.cypher.run('CREATE INDEX FOR (n:A) ON (n.x)', {})":                                               refusal.QuerySemantic,
-		"CALL apoc.cypher.doIt('RETURN 1 AS x', {})":                                                                refusal.FunctionNotAllowed,
-		"CALL apoc.do.when(false, 'CREATE (n) RETURN n')":                                                           refusal.FunctionNotAllowed,
-		"CALL apoc.periodic.iterate('RETURN 1 AS x', 'RETURN 1', {})":                                               refusal.FunctionNotAllowed,
-		"CALL apoc.merge.node(['A'], {x: 1})":                                                                       refusal.FunctionNotAllowed,
+		"CALL apoc.cypher.run('CREATE (n) RETURN n', {})":                                                           apierror.QuerySemantic,
+		"CALL apoc.when(true, 'CREATE (n) RETURN n')":                                                               apierror.QuerySemantic,
+		"RETURN apoc.cypher.runFirstColumnMany('CREATE (n) RETURN n', {}) AS n":                                     apierror.QuerySemantic,
+		"CALL apoc.cypher.run('CALL apoc.cypher.doIt(\"CREATE (n) RETURN n\", {})', {})":                            apierror.QuerySemantic,
+		"CALL apoc.cypher.run('CREATE INDEX FOR (n:A) ON (n.x)', {})":                                               apierror.QuerySemantic,
+		"CALL apoc.cypher.doIt('RETURN 1 AS x', {})":                                                                apierror.FunctionNotAllowed,
+		"CALL apoc.do.when(false, 'CREATE (n) RETURN n')":                                                           apierror.FunctionNotAllowed,
+		"CALL apoc.periodic.iterate('RETURN 1 AS x', 'RETURN 1', {})":                                               apierror.FunctionNotAllowed,
+		"CALL apoc.merge.node(['A'], {x: 1})":                                                                       apierror.FunctionNotAllowed,
 		"EXPLAIN CALL apoc.merge.node(['A'], {x: 1})":                                                               "",
-		"RETURN 1 AS x UNION CALL apoc.cypher.doIt('CREATE (n) RETURN 1 AS x', {}) YIELD value RETURN value.x AS x": refusal.FunctionNotAllowed,
+		"RETURN 1 AS x UNION CALL apoc.cypher.doIt('CREATE (n) RETURN 1 AS x', {}) YIELD value RETURN value.x AS x": apierror.FunctionNotAllowed,
 	} {
 		_, err := ask(n, made.Text, statement.Request{Query: text})
-		var refused *refusal.Error
+		var refused *apierror.Error
 		if errors.As(err, &refused); err == nil && want != "" || err != nil && (refused == nil || refused.Code != want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
 		}
@@ -126,8 +126,8 @@ func TestCypher_FunctionsFindNothingBesideTheSchema(t *testing.T) {
 		"apoc.cypher.runFirstColumnMany('MATCH (n) RETURN n.x', {})",
 	} {
 		got, err := ask(n, made.Text, statement.Request{Query: "SHOW INDEXES YIELD name RETURN " + f})
-		var refused *refusal.Error
-		if !errors.As(err, &refused) || refused.Code != refusal.QuerySemantic {
+		var refused *apierror.Error
+		if !errors.As(err, &refused) || refused.Code != apierror.QuerySemantic {
 			t.Errorf("%s: got %v, %v, want an error", f, got, err)
 		}
 	}

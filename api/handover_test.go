@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
 
@@ -124,13 +124,13 @@ func TestTransferLeadership_SaysWhyItCannot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		alone := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
 		n := alone.Nodes[0]
-		wantCode(t, "without another voter", n.Service.TransferLeadership(t.Context(), alone.Operator(t, n), ""), refusal.Conflict)
+		wantCode(t, "without another voter", n.Service.TransferLeadership(t.Context(), alone.Operator(t, n), ""), apierror.Conflict)
 
 		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{}})
 		n, dead := c.Leader(t), c.Follower(t)
-		wantCode(t, "to a learner", n.Service.TransferLeadership(t.Context(), c.Operator(t, n), c.Ghost(t)), refusal.Conflict)
+		wantCode(t, "to a learner", n.Service.TransferLeadership(t.Context(), c.Operator(t, n), c.Ghost(t)), apierror.Conflict)
 		c.Links.Isolate(dead.Name)
 		time.Sleep(5 * time.Second)
-		wantCode(t, "to a dead voter", n.Service.TransferLeadership(t.Context(), c.Operator(t, n), dead.Raft.Self().ID), refusal.NotReady)
+		wantCode(t, "to a dead voter", n.Service.TransferLeadership(t.Context(), c.Operator(t, n), dead.Raft.Self().ID), apierror.NotReady)
 	})
 }

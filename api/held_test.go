@@ -9,10 +9,10 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -191,7 +191,7 @@ func heldWrites(c connection, cluster *apitest.Cluster) {
 	if err != nil || got.text() != "[2,21]" || done.Stats.PropertiesSet != 1 || done.Replayed {
 		c.Errorf("after the commit %+v: got %s and error %v, want [2,21] and 1 property set", done, got.text(), err)
 	}
-	if _, err := h.commit(); code(err) != refusal.NotFound {
+	if _, err := h.commit(); code(err) != apierror.NotFound {
 		c.Errorf("a second commit: got %v, want NOT_FOUND", err)
 	}
 	if err := h.held.Rollback(c.Context()); err != nil {
@@ -218,9 +218,9 @@ func heldChanged(c connection, cluster *apitest.Cluster) {
 	if err == nil { // on the leader, the commit tells
 		_, err = early.commit()
 	}
-	wantCode(c.T, "a write after another one's", err, refusal.Conflict)
+	wantCode(c.T, "a write after another one's", err, apierror.Conflict)
 	_, err = late.commit()
-	wantCode(c.T, "a commit after another one's", err, refusal.Conflict)
+	wantCode(c.T, "a commit after another one's", err, apierror.Conflict)
 	if got := must(c.T, c.at, c.key, "MATCH (n:Note) RETURN count(n) AS n").text(); got != "[0]" {
 		c.Errorf("got %s notes, want none", got)
 	}
@@ -235,7 +235,7 @@ func heldReplaced(c connection, cluster *apitest.Cluster) {
 		h.mustRun(pages, "[1,1]")
 		must(c.T, c.at, c.key, "CREATE OR REPLACE DATABASE neo4j AS COPY OF before")
 		_, err := h.run("CREATE (:Page {n: 2})")
-		wantCode(c.T, isolation.String(), err, refusal.Conflict)
+		wantCode(c.T, isolation.String(), err, apierror.Conflict)
 	}
 }
 
@@ -253,7 +253,7 @@ func heldOnlyReads(c connection, _ *apitest.Cluster) {
 	writer.mustRun("MATCH (p:Page) WHERE rand() < 2 RETURN count(p) AS n", "[2]")
 	must(c.T, c.at, c.key, "MATCH (p:Page {n: 4}) DELETE p")
 	_, err := writer.run("CREATE (:Note)")
-	wantCode(c.T, "a write after reads that the leader has not repeated", err, refusal.Conflict)
+	wantCode(c.T, "a write after reads that the leader has not repeated", err, apierror.Conflict)
 }
 
 // The write of the counter moves the transaction to the version with the order.
@@ -286,16 +286,16 @@ func heldReadsMuch(c connection, cluster *apitest.Cluster) {
 func heldRefusals(c connection, cluster *apitest.Cluster) {
 	h := c.hold(transaction.TxSpec{ReadOnly: true})
 	_, err := h.run("CREATE (:Page)")
-	wantSaid(c.T, "a write in a transaction that reads", err, refusal.BadRequest, "does not accept statements that write")
+	wantSaid(c.T, "a write in a transaction that reads", err, apierror.BadRequest, "does not accept statements that write")
 	_, err = h.held.Cypher(c.Context(), statement.Request{Query: pages, Database: "elsewhere"}, &answer{})
-	wantSaid(c.T, "another database", err, refusal.BadRequest, `the database "default"`)
+	wantSaid(c.T, "another database", err, apierror.BadRequest, `the database "default"`)
 	h.mustRun(pages, "[2,3]")
 	h.mustCommit()
 	h = c.hold(transaction.TxSpec{Database: "elsewhere"})
 	_, err = h.run(pages)
-	wantCode(c.T, "a database that is not there", err, refusal.NotFound)
+	wantCode(c.T, "a database that is not there", err, apierror.NotFound)
 	_, err = c.at.Service.Transactions().Hold(c.Context(), apitest.Authenticate(c, c.at, c.key), transaction.TxSpec{Bookmark: "none"})
-	wantCode(c.T, "no bookmark", err, refusal.BookmarkInvalid)
+	wantCode(c.T, "no bookmark", err, apierror.BookmarkInvalid)
 }
 
 func heldFunctions(c connection, cluster *apitest.Cluster) {
@@ -316,7 +316,7 @@ func heldFunctions(c connection, cluster *apitest.Cluster) {
 	reader := connection{c.T, c.at, key("cypher.read")}.hold(transaction.TxSpec{})
 	reader.mustRun(pages, "[2,3]")
 	_, err := reader.run("CREATE (:Page)")
-	wantCode(c.T, "a write of a reader", err, refusal.FunctionNotAllowed)
+	wantCode(c.T, "a write of a reader", err, apierror.FunctionNotAllowed)
 	reader.mustCommit()
 	writer := connection{c.T, c.at, key("cypher.write")}.hold(transaction.TxSpec{})
 	writer.mustRun("CREATE (:Page {n: 1})", "")
@@ -330,7 +330,7 @@ func heldSchema(c connection, cluster *apitest.Cluster) {
 	}
 	h.mustRun("CREATE CONSTRAINT FOR (p:Page) REQUIRE p.id IS UNIQUE", "")
 	_, err := h.run("CREATE (:Page)")
-	wantSaid(c.T, "data after the schema", err, refusal.BadRequest, "has changed the schema")
+	wantSaid(c.T, "data after the schema", err, apierror.BadRequest, "has changed the schema")
 	if got := must(c.T, c.at, c.key, "SHOW INDEXES").rows; len(got) != 0 {
 		c.Errorf("before the commit there are indexes: %v", got)
 	}
@@ -372,7 +372,7 @@ func heldIdle(c connection, cluster *apitest.Cluster) {
 		apitest.WaitFor(c, "a first statement that starts within the limit", func() bool {
 			h = c.hold(transaction.TxSpec{Idle: time.Nanosecond})
 			if _, err = h.run(text); err != nil {
-				wantSaid(c.T, text, err, refusal.Conflict, "was idle for longer than 1ns")
+				wantSaid(c.T, text, err, apierror.Conflict, "was idle for longer than 1ns")
 			}
 			return err == nil
 		})
@@ -380,7 +380,7 @@ func heldIdle(c connection, cluster *apitest.Cluster) {
 			_, err = h.run("MATCH (p:Page) RETURN count(p) AS n")
 			return err != nil
 		})
-		wantSaid(c.T, text+" and a pause", err, refusal.Conflict, "was idle for longer than 1ns")
+		wantSaid(c.T, text+" and a pause", err, apierror.Conflict, "was idle for longer than 1ns")
 		if err := h.held.Rollback(c.Context()); err != nil {
 			c.Errorf("its rollback: %v", err)
 		}
@@ -404,12 +404,12 @@ func heldRevoked(c connection, cluster *apitest.Cluster) {
 	}
 	apitest.WaitFor(c, "the key to be gone here", func() bool {
 		_, err := c.at.Service.Authenticate(made.Text)
-		return code(err) == refusal.InvalidToken
+		return code(err) == apierror.InvalidToken
 	})
 	_, err = reads.run(pages)
-	wantCode(c.T, "a statement of a revoked key", err, refusal.InvalidToken)
+	wantCode(c.T, "a statement of a revoked key", err, apierror.InvalidToken)
 	_, err = writes.commit()
-	wantCode(c.T, "a commit of a revoked key", err, refusal.InvalidToken)
+	wantCode(c.T, "a commit of a revoked key", err, apierror.InvalidToken)
 	if got := must(c.T, c.at, c.key, pages).text(); got != "[2,3]" {
 		c.Errorf("got %s, want [2,3]", got)
 	}
@@ -430,7 +430,7 @@ func heldApart(c connection, cluster *apitest.Cluster) {
 	h = c.hold(transaction.TxSpec{})
 	h.mustRun(pages, "[5,3]")
 	_, err := h.run(batches)
-	wantSaid(c.T, "batches after another statement", err, refusal.BadRequest, "must come before")
+	wantSaid(c.T, "batches after another statement", err, apierror.BadRequest, "must come before")
 }
 
 // TestHeld_OutcomeAfterItsLeaderFell: the commit is on a majority when the leader fails without an answer. The node that the
@@ -459,7 +459,7 @@ func TestHeld_OutcomeAfterItsLeaderFell(t *testing.T) {
 			t.Errorf("a commit that was applied: %v", err)
 		}
 		_, err := lost.commit()
-		wantSaid(t, "a commit after its leader fell", err, refusal.Conflict, "nothing was applied")
+		wantSaid(t, "a commit after its leader fell", err, apierror.Conflict, "nothing was applied")
 		if got := eventually(t, s.follower, s.key, "MATCH (n) WHERE n:Logged OR n:Lost RETURN labels(n) AS l").text(); !strings.Contains(got, "Logged") || strings.Contains(got, "Lost") {
 			t.Errorf("got %s, want only what was committed", got)
 		}
@@ -480,7 +480,7 @@ func TestHeld_UnknownIsNotRetried(t *testing.T) {
 			for _, release := range releases {
 				release()
 			}
-			wantCode(t, "a commit at the "+name, err, refusal.UnknownOutcome)
+			wantCode(t, "a commit at the "+name, err, apierror.UnknownOutcome)
 		}
 	})
 }

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/admin/restores"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -35,11 +35,11 @@ func TestImport_RefusesAChangedPiece(t *testing.T) {
 	if state, err := put(nil); err != nil || state != (restores.ImportState{}) {
 		t.Errorf("without a database: got %+v and error %v, want an empty state", state, err)
 	}
-	if _, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x", Database: "copy"}); code(err) != refusal.NotFound {
+	if _, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x", Database: "copy"}); code(err) != apierror.NotFound {
 		t.Errorf("asking for the state created a database: got %v, want NOT_FOUND", err)
 	}
 	_, err = put(&changed)
-	wantSaid(t, "a changed piece", err, refusal.BadRequest, "corrupted in transit")
+	wantSaid(t, "a changed piece", err, apierror.BadRequest, "corrupted in transit")
 	if state, err := put(nil); err != nil || state.Nodes != 0 {
 		t.Errorf("after the changed piece: got %+v and error %v, want no nodes", state, err)
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/bulk"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/graph/value"
@@ -43,23 +43,23 @@ func TestImportStep_ChecksStatementsLikeAnyOther(t *testing.T) {
 		bound, scoped := keyBoundTo([]string{"scratch"}, ""), keyBoundTo(nil, "notes")
 		for _, test := range []struct {
 			key, text string
-			code      refusal.Code
+			code      apierror.Code
 			names     string
 			counts    string // of the nodes in default and in scratch
 		}{
-			{key, "USE scratch CREATE ()", refusal.BadRequest, "USE", "[0][0]"},
-			{key, "PROFILE USE scratch CREATE ()", refusal.BadRequest, "USE", "[0][0]"},
-			{key, "USE graph.byName($name) CREATE ()", refusal.BadRequest, "USE", "[0][0]"},
-			{key, "USE nowhere CREATE ()", refusal.BadRequest, "nowhere", "[0][0]"},
-			{key, "USE system CREATE ()", refusal.BadRequest, "system", "[0][0]"},
-			{key, "DROP DATABASE scratch", refusal.BadRequest, "DROP DATABASE", "[0][0]"},
-			{key, "LOAD CSV FROM 'file:///a.csv' AS row CREATE ()", refusal.QuerySemantic, "LOAD CSV", "[0][0]"},
+			{key, "USE scratch CREATE ()", apierror.BadRequest, "USE", "[0][0]"},
+			{key, "PROFILE USE scratch CREATE ()", apierror.BadRequest, "USE", "[0][0]"},
+			{key, "USE graph.byName($name) CREATE ()", apierror.BadRequest, "USE", "[0][0]"},
+			{key, "USE nowhere CREATE ()", apierror.BadRequest, "nowhere", "[0][0]"},
+			{key, "USE system CREATE ()", apierror.BadRequest, "system", "[0][0]"},
+			{key, "DROP DATABASE scratch", apierror.BadRequest, "DROP DATABASE", "[0][0]"},
+			{key, "LOAD CSV FROM 'file:///a.csv' AS row CREATE ()", apierror.QuerySemantic, "LOAD CSV", "[0][0]"},
 			{key, "USE Neo4j CREATE ()", "", "", "[2][0]"},
 			{key, "EXPLAIN CREATE ()", "", "", "[1][0]"},
 			{key, "PROFILE CREATE ()", "", "", "[2][0]"},
-			{bound, "USE neo4j CREATE ()", refusal.FunctionNotAllowed, "bound", "[0][0]"},
+			{bound, "USE neo4j CREATE ()", apierror.FunctionNotAllowed, "bound", "[0][0]"},
 			{bound, "USE scratch CREATE ()", "", "", "[0][2]"},
-			{scoped, "CREATE ()", refusal.FunctionNotAllowed, "data.import", "[0][0]"},
+			{scoped, "CREATE ()", apierror.FunctionNotAllowed, "data.import", "[0][0]"},
 		} {
 			var b step.Builder
 			for _, text := range []string{"CREATE ()", test.text} {

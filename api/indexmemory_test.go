@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -187,7 +187,7 @@ func TestMemory_WritesLeaveRoomForAnIndexThatIsBuiltAgain(t *testing.T) {
 		again(t, n, budget)
 		must(t, n, key, "MATCH (a:A) RETURN count(a)")
 		write := fmt.Sprintf("USE %s CREATE ({text: apoc.text.repeat('x', %d)})", database, budget/6)
-		if _, err := ask(n, key, statement.Request{Query: write}); code(err) != refusal.Overloaded {
+		if _, err := ask(n, key, statement.Request{Query: write}); code(err) != apierror.Overloaded {
 			t.Errorf("a write to %s takes the index's room: %v", database, err)
 		}
 		must(t, n, key, search)
@@ -205,7 +205,7 @@ func TestMemory_AWriteUnderManyIndexesIsRefusedBeforeItsEntriesAreBuilt(t *testi
 	}
 	before := n.Machine.Applied()
 	_, err := ask(n, key, statement.Request{Query: "WITH apoc.text.repeat('x', 1000000) AS text CREATE (" + labels + " {p: text, q: text})"})
-	if code(err) != refusal.QueryLimitExceeded || n.Machine.Residency().ResidentBytes() > 1<<20 {
+	if code(err) != apierror.QueryLimitExceeded || n.Machine.Residency().ResidentBytes() > 1<<20 {
 		t.Errorf("got %v with %d bytes in memory, and %d entries in the log", err, n.Machine.Residency().ResidentBytes(), n.Machine.Applied()-before)
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
@@ -111,7 +111,7 @@ func (p *program) end(err error) {
 	switch p.failure, p.fate = err, refused; {
 	case err == nil:
 		p.fate = committed
-	case refusal.CodeOf(err) == refusal.UnknownOutcome, refusal.CodeOf(err) == refusal.AnswerLost:
+	case apierror.CodeOf(err) == apierror.UnknownOutcome, apierror.CodeOf(err) == apierror.AnswerLost:
 		p.fate = unknown
 	}
 }
@@ -146,7 +146,7 @@ func TestReadCommitted_History(t *testing.T) {
 						}
 					}
 					shared.mu.Unlock()
-					if p.failure != nil && refusal.CodeOf(p.failure) == refusal.AuthStale { // a refusal takes no time, so one election could use up all programs
+					if p.failure != nil && apierror.CodeOf(p.failure) == apierror.AuthStale { // a refusal takes no time, so one election could use up all programs
 						time.Sleep(50 * time.Millisecond)
 					}
 				}

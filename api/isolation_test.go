@@ -7,11 +7,11 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -20,7 +20,7 @@ func (h *heldTx) returns(text, rows string) bool {
 	h.Helper()
 	got, err := h.run(text)
 	if err != nil {
-		wantCode(h.T, text, err, refusal.Conflict)
+		wantCode(h.T, text, err, apierror.Conflict)
 	}
 	return err == nil && got.text() == rows
 }
@@ -30,7 +30,7 @@ func (h *heldTx) commits() bool {
 	h.Helper()
 	_, err := h.commit()
 	if err != nil {
-		wantCode(h.T, "the commit", err, refusal.Conflict)
+		wantCode(h.T, "the commit", err, apierror.Conflict)
 	}
 	return err == nil
 }
@@ -150,21 +150,21 @@ func TestReadCommitted_ChecksWait(t *testing.T) {
 	tests := map[string]func(locking){}
 	for name, one := range map[string]struct {
 		first, rows, second string
-		fails               refusal.Code
+		fails               apierror.Code
 		check, want         string
 	}{
 		"an end is deleted":        {remove, "", attach, "", "MATCH (p:Post) RETURN count(p)", "[0]"},
 		"a node gets a link":       {attach, "[1]", remove, "", links, "[0]"},
-		"a linked node stays":      {attach, "[1]", "MATCH (t:Tag) DELETE t", refusal.ConstraintViolation, links, "[1]"},
-		"a key is taken":           {"CREATE (:Counter {id: 3, n: 3})", "", "CREATE (:Counter {id: 3})", refusal.ConstraintViolation, counters, "[0][0][3]"},
+		"a linked node stays":      {attach, "[1]", "MATCH (t:Tag) DELETE t", apierror.ConstraintViolation, links, "[1]"},
+		"a key is taken":           {"CREATE (:Counter {id: 3, n: 3})", "", "CREATE (:Counter {id: 3})", apierror.ConstraintViolation, counters, "[0][0][3]"},
 		"a taken key is merged":    {"CREATE (:Counter {id: 3, n: 3})", "", "MERGE (c:Counter {id: 3}) SET c.n = c.n + 1", "", counters, "[0][0][4]"},
 		"a key is changed":         {"MATCH (c:Counter {id: 1}) SET c.id = 3", "", "CREATE (:Counter {id: 1, n: 7})", "", counters, "[7][0][0]"},
 		"a key is deleted":         {"MATCH (c:Counter {id: 1}) DETACH DELETE c", "", "CREATE (:Counter {id: 1, n: 7})", "", counters, "[7][0]"},
 		"a pattern is merged":      {"MERGE (:Tag {name: 'new'})", "", "MERGE (:Tag {name: 'new'})", "", "MATCH (t:Tag) RETURN count(t)", "[2]"},
 		"a guard is satisfied":     {raiseFirst, "[1]", "MATCH (c:Counter {id: 1}) SET c += {} WITH c CALL apoc.util.validate(c.n = 0, 'empty', []) SET c.n = c.n - 1", "", counters, "[0][0]"},
 		"a divisor is raised":      {raiseFirst, "[1]", "MATCH (c:Counter {id: 1}) SET c.n = 10 / c.n", "", counters, "[10][0]"},
-		"a constraint comes first": {constrain, "", double, refusal.ConstraintViolation, "MATCH (t:Tag) RETURN count(t)", "[1]"},
-		"a constraint comes last":  {double, "", constrain, refusal.ConstraintViolation, "MATCH (t:Tag) RETURN count(t)", "[2]"},
+		"a constraint comes first": {constrain, "", double, apierror.ConstraintViolation, "MATCH (t:Tag) RETURN count(t)", "[1]"},
+		"a constraint comes last":  {double, "", constrain, apierror.ConstraintViolation, "MATCH (t:Tag) RETURN count(t)", "[2]"},
 	} {
 		for _, how := range []string{" alone", " in a transaction"} {
 			tests[name+how] = func(l locking) {
@@ -212,14 +212,14 @@ func TestReadCommitted_LocksLast(t *testing.T) {
 		},
 		"until a time limit": func(l locking) {
 			first := l.begin(raiseFirst, "[1]")
-			wantCode(l.T, "the statement", l.waitsAlone(statement.Request{Query: raiseFirst, Timeout: time.Second}).ends(), refusal.QueryLimitExceeded)
+			wantCode(l.T, "the statement", l.waitsAlone(statement.Request{Query: raiseFirst, Timeout: time.Second}).ends(), apierror.QueryLimitExceeded)
 			first.mustCommit()
 		},
 		"until a deadlock of links and deletions": func(l locking) {
 			first, second := l.begin("MATCH (c:Counter {id: 1}) CREATE (c)-[:S]->()", ""), l.begin("MATCH (t:Tag) CREATE (t)-[:S]->()", "")
 			waiting := l.waitsIn(first, "MATCH (t:Tag) DETACH DELETE t")
 			_, err := second.run("MATCH (c:Counter {id: 1}) DETACH DELETE c")
-			wantSaid(l.T, "the second deletion", err, refusal.Conflict, "Deadlock")
+			wantSaid(l.T, "the second deletion", err, apierror.Conflict, "Deadlock")
 			waiting.returns("")
 			first.mustCommit()
 		},

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -30,7 +30,7 @@ func TestCypher_ForwardsLargeRequestsAndRows(t *testing.T) {
 	if out, err := ask(c.Follower(t), key, statement.Request{Query: back, Parameters: with(10_000_000)}); err != nil || len(out.text()) != 10_000_000+len(`[""]`) {
 		t.Fatalf("a row of 10 MB: got %d bytes and error %v", len(out.text()), err)
 	}
-	if _, err := ask(c.Follower(t), key, statement.Request{Query: write, Parameters: with(peer.DefaultMaxRequestBytes)}); code(err) != refusal.PayloadTooLarge {
+	if _, err := ask(c.Follower(t), key, statement.Request{Query: write, Parameters: with(peer.DefaultMaxRequestBytes)}); code(err) != apierror.PayloadTooLarge {
 		t.Fatalf("a parameter that is too large: got %v, want PAYLOAD_TOO_LARGE", err)
 	}
 	if out := must(t, c.Follower(t), key, "MATCH (n:Text) RETURN count(n) AS n"); out.text() != "[2]" {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -85,13 +85,13 @@ func TestToken_NamesAUserOfTheHub(t *testing.T) {
 	if got := apitest.Authenticate(t, n.Node, token(hubUser)).Tenant(); got != tenant {
 		t.Errorf("got the tenant %s, want %s", got, tenant)
 	}
-	if _, err := n.Service.Authenticate(token(tenant.String())); refusal.CodeOf(err) != refusal.InvalidToken {
+	if _, err := n.Service.Authenticate(token(tenant.String())); apierror.CodeOf(err) != apierror.InvalidToken {
 		t.Errorf("an unknown user: got %v", err)
 	}
 	addWitness(n)
 	hub.cancelled.Store(true)
 	apitest.WaitFor(t, "the hub's suspension", func() bool {
 		_, err := n.Service.Authenticate(token(hubUser))
-		return refusal.CodeOf(err) == refusal.TenantSuspended
+		return apierror.CodeOf(err) == apierror.TenantSuspended
 	})
 }

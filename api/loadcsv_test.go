@@ -17,12 +17,12 @@ import (
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -63,7 +63,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	if got := must(t, follower, key, create).text(); got != "[2]" {
 		t.Errorf("through a follower: got %s", got)
 	}
-	if _, err := askAs(leader, apitest.Authenticate(t, leader, key), statement.Request{Query: create}); code(err) != refusal.QuerySemantic {
+	if _, err := askAs(leader, apitest.Authenticate(t, leader, key), statement.Request{Query: create}); code(err) != apierror.QuerySemantic {
 		t.Errorf("on the leader, which has no such file: got %v", err)
 	}
 	leaking, sent := statement.Request{Query: "LOAD CSV FROM 'file:///s' AS r LOAD CSV FROM '" + host.URL + "/?v=' + r[0] AS x RETURN x"}, false
@@ -74,11 +74,11 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 		sent = true
 		return "file:///s", strings.NewReader("secret\n"), nil
 	}
-	if _, err := askAs(follower, apitest.Authenticate(t, follower, key), leaking); code(err) != refusal.QuerySemantic || downloads.Load() != 0 {
+	if _, err := askAs(follower, apitest.Authenticate(t, follower, key), leaking); code(err) != apierror.QuerySemantic || downloads.Load() != 0 {
 		t.Errorf("a URL with the content of an uploaded file: got %v after %d downloads", err, downloads.Load())
 	}
 	missing := statement.Request{Query: "UNWIND ['a', 'b'] AS name LOAD CSV FROM 'file:///' + name + '.csv' AS r CREATE (:A)"}
-	if _, err := askAs(follower, apitest.Authenticate(t, follower, key), missing); code(err) != refusal.QuerySemantic || !strings.Contains(err.Error(), "b.csv") {
+	if _, err := askAs(follower, apitest.Authenticate(t, follower, key), missing); code(err) != apierror.QuerySemantic || !strings.Contains(err.Error(), "b.csv") {
 		t.Errorf("a file that the leader asks the follower for in vain: got %v", err)
 	}
 
@@ -129,7 +129,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 		t.Fatal(err)
 	}
 	reader, read := apitest.Authenticate(t, follower, plain.Text), statement.Request{Query: "LOAD CSV FROM 'file:///a.csv' AS r RETURN r"}
-	if _, err := askAs(follower, reader, read); code(err) != refusal.FunctionNotAllowed {
+	if _, err := askAs(follower, reader, read); code(err) != apierror.FunctionNotAllowed {
 		t.Errorf("without data.import: got %v", err)
 	}
 	read.Uploads = upload("file:///a.csv", strings.NewReader("own"))
@@ -173,13 +173,13 @@ func TestLoadCSV_TimeAndPriceFollowTheFiles(t *testing.T) {
 			query         string
 			rows          int
 			wait, timeout time.Duration
-			want          refusal.Code
+			want          apierror.Code
 			units         uint64
 		}{
 			"a slow upload":          {"LOAD CSV FROM 'f:' AS r CREATE ()", 1, 2 * time.Second, 0, "", 1},
-			"with its own limit":     {"LOAD CSV FROM 'f:' AS r CREATE ()", 1, 2 * time.Second, time.Second, refusal.QueryLimitExceeded, 1},
-			"too slow an upload":     {"LOAD CSV FROM 'f:' AS r CREATE ()", 1, 5 * time.Second, 0, refusal.QueryLimitExceeded, 1},
-			"batches of a small one": {batches, 3, 0, 0, refusal.QueryLimitExceeded, 1},
+			"with its own limit":     {"LOAD CSV FROM 'f:' AS r CREATE ()", 1, 2 * time.Second, time.Second, apierror.QueryLimitExceeded, 1},
+			"too slow an upload":     {"LOAD CSV FROM 'f:' AS r CREATE ()", 1, 5 * time.Second, 0, apierror.QueryLimitExceeded, 1},
+			"batches of a small one": {batches, 3, 0, 0, apierror.QueryLimitExceeded, 1},
 			"batches of a large one": {batches, 2<<20 + 1, 0, 0, "", 2},
 		} {
 			var charge admission.Charge

@@ -12,11 +12,11 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -151,7 +151,7 @@ func TestLocks_WritersTakeTurns(t *testing.T) {
 		first := l.begin("CREATE (:Counter {id: 3})", "")
 		waiting := l.waitsIn(l.hold(transaction.TxSpec{}), "CREATE (:Counter {id: 3})")
 		first.mustCommit()
-		wantCode(l.T, "the second creation", waiting.ends(), refusal.ConstraintViolation)
+		wantCode(l.T, "the second creation", waiting.ends(), apierror.ConstraintViolation)
 	}
 	tests["after a rollback"] = func(l locking) {
 		first, second := l.begin(raiseFirst, "[1]"), l.hold(transaction.TxSpec{})
@@ -194,16 +194,16 @@ func TestLocks_MoveWithoutWaiting(t *testing.T) {
 			h := l.begin("CREATE (:Note)", "")
 			l.single("CREATE (:Counter {id: 3})", "")
 			_, err := h.run("CREATE (:Counter {id: 3})")
-			wantCode(l.T, "the second creation", err, refusal.ConstraintViolation)
+			wantCode(l.T, "the second creation", err, apierror.ConstraintViolation)
 			h.mustCommit()
 		},
 		"an earlier read has changed": func(l locking) {
 			h, conflicts := l.begin("MATCH (c:Counter {id: 1}) CREATE (:Copy {n: c.n})", ""), l.leader.Figure("nexus_transaction_conflicts_total")
 			l.single(raiseFirst, "[1]")
 			_, err := h.run(raiseFirst)
-			wantSaid(l.T, "the statement", err, refusal.Conflict, "the property `n` of node 0")
+			wantSaid(l.T, "the statement", err, apierror.Conflict, "the property `n` of node 0")
 			_, err = h.commit()
-			wantCode(l.T, "the commit", err, refusal.Conflict)
+			wantCode(l.T, "the commit", err, apierror.Conflict)
 			if got := l.leader.Figure("nexus_transaction_conflicts_total") - conflicts; got != 1 {
 				l.Errorf("%v conflicts were counted, want 1", got)
 			}
@@ -212,14 +212,14 @@ func TestLocks_MoveWithoutWaiting(t *testing.T) {
 			first, second := l.begin(raiseFirst, "[1]"), l.begin("MATCH (c:Counter {id: 1}) CREATE (:Copy {n: c.n})", "")
 			waiting := l.waitsIn(second, raiseFirst)
 			first.mustCommit()
-			wantCode(l.T, "the statement", waiting.ends(), refusal.Conflict)
+			wantCode(l.T, "the statement", waiting.ends(), apierror.Conflict)
 			l.single("MATCH (c:Copy) RETURN count(c)", "[0]")
 		},
 		"a write of nothing after an outdated read": func(l locking) {
 			h := l.begin("MATCH (c:Counter {id: 1}) WHERE rand() < 2 RETURN c.n", "[0]")
 			l.single(raiseFirst, "[1]")
 			_, err := h.run("MATCH (c:Counter {id: 1}) SET c.id = 1 RETURN c.n")
-			wantCode(l.T, "the statement", err, refusal.Conflict)
+			wantCode(l.T, "the statement", err, apierror.Conflict)
 		},
 		"a node was created before the first change": func(l locking) {
 			for id, before := range []string{"MATCH (c:Counter {id: 99}) SET c.n = 1", "UNWIND [rand()] AS r WITH r WHERE r > 1 RETURN r"} {
@@ -283,7 +283,7 @@ func TestLocks_WhoDoesNotWait(t *testing.T) {
 			wantCode(l.T, "with locks", waiting.ends(), "")
 			asking.mustCommit(l.T)
 			_, err = plain.commit()
-			wantCode(l.T, "without locks", err, refusal.Conflict)
+			wantCode(l.T, "without locks", err, apierror.Conflict)
 			l.single(counters, "[2][0]")
 		},
 	})
@@ -293,7 +293,7 @@ func TestLocks_WhoDoesNotWait(t *testing.T) {
 			first, second := l.begin(raiseFirst, "[1]"), l.begin(raiseFirst, "[1]")
 			first.mustCommit()
 			_, err := second.commit()
-			wantCode(l.T, "the later commit", err, refusal.Conflict)
+			wantCode(l.T, "the later commit", err, apierror.Conflict)
 		},
 	})
 }
@@ -341,9 +341,9 @@ func TestLocks_WaitersLeaveTheirPlaces(t *testing.T) {
 }
 
 // wantStopped checks the error of a statement that was ended while it waited.
-func (l locking) wantStopped(err error, want refusal.Code) {
+func (l locking) wantStopped(err error, want apierror.Code) {
 	l.Helper()
-	if refused, ok := err.(*refusal.Error); !ok || refused.Code != want || !refused.WaitedForLock() {
+	if refused, ok := err.(*apierror.Error); !ok || refused.Code != want || !refused.WaitedForLock() {
 		l.Errorf("got %v, want %s during a wait", err, want)
 	}
 }
@@ -355,11 +355,11 @@ func TestLocks_WaitsEnd(t *testing.T) {
 			first, second := l.begin(raiseFirst, "[1]"), l.begin(raiseSecond, "[1]")
 			waiting := l.waitsIn(first, raiseSecond)
 			_, err := second.run(raiseFirst)
-			wantSaid(l.T, "closing the cycle", err, refusal.Conflict, "Deadlock")
+			wantSaid(l.T, "closing the cycle", err, apierror.Conflict, "Deadlock")
 			waiting.returns("[1]")
 			first.mustCommit()
 			_, err = second.commit()
-			wantCode(l.T, "the victim's commit", err, refusal.Conflict)
+			wantCode(l.T, "the victim's commit", err, apierror.Conflict)
 		},
 		"by the bound, once": func(l locking) {
 			idle, done := l.begin("MATCH (c:Counter) SET c.n = 7", ""), l.within(lock.DefaultWait*3/2)
@@ -367,13 +367,13 @@ func TestLocks_WaitsEnd(t *testing.T) {
 			l.begin(raiseSecond, "[1]").mustCommit()
 			done()
 			_, err := idle.commit()
-			wantCode(l.T, "the idle transaction", err, refusal.Conflict)
+			wantCode(l.T, "the idle transaction", err, apierror.Conflict)
 		},
 		"by a time limit": func(l locking) {
 			holder, request := l.begin(raiseFirst, "[1]"), statement.Request{Query: raiseFirst, Timeout: 250 * time.Millisecond}
-			l.wantStopped(l.waitsAlone(request).ends(), refusal.QueryLimitExceeded)
+			l.wantStopped(l.waitsAlone(request).ends(), apierror.QueryLimitExceeded)
 			_, err := l.hold(transaction.TxSpec{}).held.Cypher(l.Context(), request, &answer{})
-			l.wantStopped(err, refusal.QueryLimitExceeded)
+			l.wantStopped(err, apierror.QueryLimitExceeded)
 			holder.mustCommit()
 			l.single(counters, "[1][0]")
 		},
@@ -397,7 +397,7 @@ func TestLocks_WaitsEnd(t *testing.T) {
 			holder, victim := l.begin(raiseFirst, "[1]"), l.begin(raiseSecond, "[1]")
 			waiting := l.waitsIn(victim, raiseFirst)
 			l.single(fmt.Sprintf(terminate, "status STARTS WITH 'Blocked by'"), `["Transaction terminated."]`)
-			l.wantStopped(waiting.ends(), refusal.QueryKilled)
+			l.wantStopped(waiting.ends(), apierror.QueryKilled)
 			defer l.within(lock.DefaultWait / 2)()
 			holder.mustRun(raiseSecond, "[1]")
 			holder.mustCommit()
@@ -415,7 +415,7 @@ func TestLocks_WaitsEnd(t *testing.T) {
 			l.single(fmt.Sprintf(terminate, "currentQuery = ''"), `["Transaction terminated."]`)
 			waiting.returns("[1]")
 			_, err := holder.commit()
-			wantCode(l.T, "the holder's commit", err, refusal.QueryKilled)
+			wantCode(l.T, "the holder's commit", err, apierror.QueryKilled)
 		},
 	})
 }
@@ -428,12 +428,12 @@ func TestLocks_EndWithTheirTerm(t *testing.T) {
 		if err := l.leader.Service.TransferLeadership(l.Context(), l.cluster.Operator(l, l.leader), ""); err != nil {
 			l.Fatal(err)
 		}
-		wantSaid(l.T, "a later statement", lost.ends(), refusal.Conflict, "leadership moved")
+		wantSaid(l.T, "a later statement", lost.ends(), apierror.Conflict, "leadership moved")
 		again.returns("")
 		fresh.mustCommit()
 		single.returns("")
 		_, err := holder.commit()
-		wantCode(l.T, "the holder", err, refusal.Conflict)
+		wantCode(l.T, "the holder", err, apierror.Conflict)
 		l.single(counters, "[2][0]")
 	}})
 }
@@ -468,7 +468,7 @@ func TestLocks_NobodyFails(t *testing.T) {
 						if err = transact(fmt.Sprintf(add, 10+r.IntN(6), -1), fmt.Sprintf(add, 10+r.IntN(6), 1)); err == nil {
 							break
 						}
-						if wantSaid(l.T, "a transfer", err, refusal.Conflict, "Deadlock"); l.Failed() {
+						if wantSaid(l.T, "a transfer", err, apierror.Conflict, "Deadlock"); l.Failed() {
 							return
 						}
 					}

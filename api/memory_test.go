@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -35,9 +35,9 @@ func again(t *testing.T, n *apitest.Node, budget uint64) {
 }
 
 // tooBig checks that an error refuses because of the node's memory, and contains both sizes.
-func tooBig(t *testing.T, what string, err error, want refusal.Code, budget uint64) {
+func tooBig(t *testing.T, what string, err error, want apierror.Code, budget uint64) {
 	t.Helper()
-	var e *refusal.Error
+	var e *apierror.Error
 	if !errors.As(err, &e) || e.Code != want {
 		t.Fatalf("%s: got %v, want %s", what, err, want)
 	}
@@ -60,12 +60,12 @@ func TestMemory_ADatabaseTooLargeIsRefusedAndKept(t *testing.T) {
 	again(t, n, budget)
 	for _, text := range []string{countAll, "CREATE (:Text {i: -1})", "MATCH (t:Text) DETACH DELETE t", "CREATE INDEX FOR (t:Text) ON (t.i)"} {
 		_, err := ask(n, large, statement.Request{Query: text})
-		tooBig(t, text, err, refusal.DatabaseUnavailable, budget)
+		tooBig(t, text, err, apierror.DatabaseUnavailable, budget)
 	}
 	_, err := begin(c, large, 0, transaction.TxSpec{})
-	tooBig(t, "begin", err, refusal.DatabaseUnavailable, budget)
+	tooBig(t, "begin", err, apierror.DatabaseUnavailable, budget)
 	_, err = n.Service.Schema(t.Context(), apitest.Authenticate(t, n, large), "")
-	tooBig(t, "its schema", err, refusal.DatabaseUnavailable, budget)
+	tooBig(t, "its schema", err, apierror.DatabaseUnavailable, budget)
 	must(t, n, small, "CREATE (:Text {i: 1})")
 	if got := must(t, n, small, countAll).text(); got != "[2]" {
 		t.Errorf("the other tenant: got %s nodes, want 2", got)
@@ -95,9 +95,9 @@ func TestMemory_ATenantThatGrowsIsRefusedInTime(t *testing.T) {
 		_, refused = ask(n, grows, statement.Request{Query: fmt.Sprintf(textBatch, 0)})
 	}
 	acknowledged-- // the last one was refused
-	tooBig(t, "a write that grows", refused, refusal.Overloaded, budget)
+	tooBig(t, "a write that grows", refused, apierror.Overloaded, budget)
 	_, err := ask(n, grows, statement.Request{Query: "CREATE INDEX FOR (t:Text) ON (t.text)"})
-	tooBig(t, "an index over texts", err, refusal.Overloaded, budget)
+	tooBig(t, "an index over texts", err, apierror.Overloaded, budget)
 	again(t, n, budget)
 	if got := must(t, n, grows, countAll).text(); got != fmt.Sprintf("[%d]", acknowledged*500) {
 		t.Errorf("%d batches were acknowledged, but there are %s nodes", acknowledged, got)
@@ -128,7 +128,7 @@ func TestMemory_TakenByThoseInUse(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{countAll, "CREATE (:Text)"} {
-		if _, err := ask(n, two, statement.Request{Query: text, Timeout: 300 * time.Millisecond}); code(err) != refusal.Overloaded && code(err) != refusal.QueryLimitExceeded {
+		if _, err := ask(n, two, statement.Request{Query: text, Timeout: 300 * time.Millisecond}); code(err) != apierror.Overloaded && code(err) != apierror.QueryLimitExceeded {
 			t.Errorf("%s with the memory in use: got %v, want OVERLOADED or QUERY_LIMIT_EXCEEDED", text, err)
 		}
 	}
@@ -161,10 +161,10 @@ func TestMemory_AFollowerThatCannotLoad(t *testing.T) {
 		t.Errorf("a strong read through the follower: got %s from %s, want 3000 from the leader", served.text(), served.summary.Node)
 	}
 	_, err := ask(follower, key, statement.Request{Query: countAll, Consistency: statement.Local})
-	tooBig(t, "a local read", err, refusal.DatabaseUnavailable, budget)
+	tooBig(t, "a local read", err, apierror.DatabaseUnavailable, budget)
 	made := must(t, follower, key, "CREATE (:Text {i: -1})")
 	_, err = ask(follower, key, statement.Request{Query: countAll, Bookmark: made.summary.Bookmark})
-	tooBig(t, "a read at a bookmark", err, refusal.DatabaseUnavailable, budget)
+	tooBig(t, "a read at a bookmark", err, apierror.DatabaseUnavailable, budget)
 	if follower.Machine.Residency().ResidentBytes() > budget {
 		t.Errorf("%d bytes are in memory, want at most %d", follower.Machine.Residency().ResidentBytes(), budget)
 	}

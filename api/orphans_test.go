@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
@@ -30,14 +30,14 @@ func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
 			inTime()
 			l.cluster.Links.Heal(l.at.Name)
 			_, err := h.commit()
-			wantCode(l.T, "the commit", err, refusal.Conflict)
+			wantCode(l.T, "the commit", err, apierror.Conflict)
 			l.single(counters, "[1][0]")
 		},
 		"its client leaves while a commit waits": func(l locking) {
 			holder, adder := l.begin(lockTag, ""), l.begin(attachTag, "")
 			waiting := l.waitsAtCommit(adder)
 			adder.held.Disown()
-			wantCode(l.T, "the commit", waiting.ends(), refusal.Conflict)
+			wantCode(l.T, "the commit", waiting.ends(), apierror.Conflict)
 			holder.mustCommit()
 			l.single(tagUses, "[0]")
 		},
@@ -50,7 +50,7 @@ func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
 			})
 			defer l.within(time.Second)()
 			wantCode(l.T, "the rollback", l.at.Service.Transactions().Rollback(l.Context(), apitest.Authenticate(l, l.at, l.key), adder.id), "")
-			wantCode(l.T, "the commit", waiting.ends(), refusal.NotFound)
+			wantCode(l.T, "the commit", waiting.ends(), apierror.NotFound)
 			holder.mustCommit()
 			l.single(tagUses, "[0]")
 		},
@@ -77,7 +77,7 @@ func TestReadCommitted_LocksEndWithTheirNode(t *testing.T) {
 			holder := atLeader(l).begin(lockTag, "")
 			waiting := l.waitsAtCommit(l.begin(attachTag, ""))
 			l.at.Service.Transactions().Disown()
-			wantSaid(l.T, "the commit", waiting.ends(), refusal.Conflict, "stopping")
+			wantSaid(l.T, "the commit", waiting.ends(), apierror.Conflict, "stopping")
 			holder.mustCommit()
 			l.single(tagUses, "[0]")
 			l.at.Terminate(l.T)

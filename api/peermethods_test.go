@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
@@ -91,26 +91,26 @@ func TestPeers_TheLeaderJudgesForItself(t *testing.T) {
 	none := value.AppendEncoded(nil, value.MapOf(value.NewMap(nil, nil)))
 	for what, one := range map[string]struct {
 		said any
-		want refusal.Code
+		want apierror.Code
 	}{
-		"a query of a key that ended":      {&query.Hop{Term: term, KeyID: ended.Record.ID, Query: "CREATE (:A)", Parameters: none}, refusal.InvalidToken},
-		"a query of a key nobody knows":    {&query.Hop{Term: term, KeyID: "x", Query: "CREATE (:A)", Parameters: none}, refusal.InvalidToken},
-		"a query's parameters":             {&query.Hop{Term: term, KeyID: good, Query: "CREATE (:A)", Parameters: garbage}, refusal.Internal},
-		"a query for an unknown tool":      {&query.Hop{Term: term, KeyID: good, Query: "CREATE (:A)", Parameters: none, Function: "mcp.of_tomorrow"}, refusal.NotFound},
-		"a query that is none":             {&query.Hop{Term: term, KeyID: good, Query: "CREATE (", Parameters: none}, refusal.QuerySyntax},
+		"a query of a key that ended":      {&query.Hop{Term: term, KeyID: ended.Record.ID, Query: "CREATE (:A)", Parameters: none}, apierror.InvalidToken},
+		"a query of a key nobody knows":    {&query.Hop{Term: term, KeyID: "x", Query: "CREATE (:A)", Parameters: none}, apierror.InvalidToken},
+		"a query's parameters":             {&query.Hop{Term: term, KeyID: good, Query: "CREATE (:A)", Parameters: garbage}, apierror.Internal},
+		"a query for an unknown tool":      {&query.Hop{Term: term, KeyID: good, Query: "CREATE (:A)", Parameters: none, Function: "mcp.of_tomorrow"}, apierror.NotFound},
+		"a query that is none":             {&query.Hop{Term: term, KeyID: good, Query: "CREATE (", Parameters: none}, apierror.QuerySyntax},
 		"a query for another term":         {&query.Hop{Term: term + 1, KeyID: good, Query: "CREATE (:A)", Parameters: none}, notTaken},
-		"a commit of a key that ended":     {&transaction.TxHop{Step: transaction.StepCommit, KeyID: ended.Record.ID, ID: open.id}, refusal.InvalidToken},
-		"a begin at no bookmark":           {&transaction.TxHop{Step: transaction.StepBegin, KeyID: good, Term: term, Spec: transaction.TxSpec{Bookmark: "nxb_x"}}, refusal.BookmarkInvalid},
+		"a commit of a key that ended":     {&transaction.TxHop{Step: transaction.StepCommit, KeyID: ended.Record.ID, ID: open.id}, apierror.InvalidToken},
+		"a begin at no bookmark":           {&transaction.TxHop{Step: transaction.StepBegin, KeyID: good, Term: term, Spec: transaction.TxSpec{Bookmark: "nxb_x"}}, apierror.BookmarkInvalid},
 		"a begin for another term":         {&transaction.TxHop{Step: transaction.StepBegin, KeyID: good, Term: term + 1}, notTaken},
-		"a statement's parameters":         {&transaction.TxHop{Step: transaction.StepStatement, KeyID: good, ID: open.id, Query: "CREATE (:A)", Parameters: garbage}, refusal.Internal},
+		"a statement's parameters":         {&transaction.TxHop{Step: transaction.StepStatement, KeyID: good, ID: open.id, Query: "CREATE (:A)", Parameters: garbage}, apierror.Internal},
 		"a first step for another term":    {&transaction.TxHop{Step: transaction.StepFirst, KeyID: good, Term: term + 1, Query: "CREATE (:A)", Parameters: none}, notTaken},
-		"a first step of a key that ended": {&transaction.TxHop{Step: transaction.StepFirst, KeyID: ended.Record.ID, Term: term, Query: "CREATE (:A)", Parameters: none}, refusal.InvalidToken},
-		"a statement of no transaction":    {&transaction.TxHop{Step: transaction.StepStatement, KeyID: good, ID: "nxt_x", Query: "CREATE (:A)", Parameters: none}, refusal.NotFound},
-		"a commit of no transaction":       {&transaction.TxHop{Step: transaction.StepCommit, KeyID: good, ID: "nxt_x"}, refusal.NotFound},
-		"a step that is of tomorrow":       {&transaction.TxHop{Step: 99, KeyID: good, ID: open.id}, refusal.BadRequest},
-		"an operation of a key that ended": {&operation.Request{Name: "database.create", KeyID: ended.Record.ID, Body: p.encode("more")}, refusal.InvalidToken},
-		"an operation of a tenant's key":   {&operation.Request{Name: "tenant.delete", KeyID: good, Body: p.encode(account.ID.String())}, refusal.FunctionNotAllowed},
-		"a database's name":                {&operation.Request{Name: "database.create", KeyID: good, Body: p.encode("No!")}, refusal.BadRequest},
+		"a first step of a key that ended": {&transaction.TxHop{Step: transaction.StepFirst, KeyID: ended.Record.ID, Term: term, Query: "CREATE (:A)", Parameters: none}, apierror.InvalidToken},
+		"a statement of no transaction":    {&transaction.TxHop{Step: transaction.StepStatement, KeyID: good, ID: "nxt_x", Query: "CREATE (:A)", Parameters: none}, apierror.NotFound},
+		"a commit of no transaction":       {&transaction.TxHop{Step: transaction.StepCommit, KeyID: good, ID: "nxt_x"}, apierror.NotFound},
+		"a step that is of tomorrow":       {&transaction.TxHop{Step: 99, KeyID: good, ID: open.id}, apierror.BadRequest},
+		"an operation of a key that ended": {&operation.Request{Name: "database.create", KeyID: ended.Record.ID, Body: p.encode("more")}, apierror.InvalidToken},
+		"an operation of a tenant's key":   {&operation.Request{Name: "tenant.delete", KeyID: good, Body: p.encode(account.ID.String())}, apierror.FunctionNotAllowed},
+		"a database's name":                {&operation.Request{Name: "database.create", KeyID: good, Body: p.encode("No!")}, apierror.BadRequest},
 		"an operation of tomorrow":         {&operation.Request{Name: "tenant.clone", KeyID: good}, notTaken},
 	} {
 		if got := p.say(one.said); got != one.want {
@@ -132,7 +132,7 @@ func TestPeers_TheLeaderJudgesForItself(t *testing.T) {
 }
 
 // notTaken stands for a refusal after which the request may be sent again.
-const notTaken refusal.Code = "not taken"
+const notTaken apierror.Code = "not taken"
 
 // peerVoice sends requests that no correct node would send.
 type peerVoice struct {
@@ -151,7 +151,7 @@ func (p peerVoice) encode(v any) []byte {
 }
 
 // say returns the code of the answer, "" for a success.
-func (p peerVoice) say(what any) refusal.Code {
+func (p peerVoice) say(what any) apierror.Code {
 	p.t.Helper()
 	ctx, cancel := patient()
 	defer cancel()
@@ -168,7 +168,7 @@ func (p peerVoice) say(what any) refusal.Code {
 			err = wire.Unmarshal(said, &result)
 		}
 	}
-	var refused refusal.Error
+	var refused apierror.Error
 	var failure *forward.Failure
 	switch {
 	case errors.Is(err, peer.ErrNotTaken):

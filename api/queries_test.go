@@ -6,24 +6,24 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/size"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // endedWith waits for the end of a query, and checks how it ended after the event at since.
-func endedWith(t *testing.T, r *running, since time.Time, code refusal.Code) *refusal.Error {
+func endedWith(t *testing.T, r *running, since time.Time, code apierror.Code) *apierror.Error {
 	t.Helper()
-	var refused *refusal.Error
+	var refused *apierror.Error
 	select {
 	case err := <-r.err:
 		if !errors.As(err, &refused) || refused.Code != code {
 			t.Errorf("%s ended with %v, want %s", r.what, err, code)
-			return &refusal.Error{}
+			return &apierror.Error{}
 		}
 	case <-time.After(apitest.Patience):
 		t.Fatalf("%s is still running", r.what)
@@ -81,7 +81,7 @@ func TestQueries_AreListedAndKilledFromAnyNode(t *testing.T) {
 	if len(prints) != 2 || forwarded != 1 {
 		t.Errorf("got fingerprints %v and %d forwarded queries, want 2 and 1", prints, forwarded)
 	}
-	if _, _, err := follower.Service.Activity().List(t.Context(), apitest.Authenticate(t, follower, key)); !isCode(err, refusal.FunctionNotAllowed) {
+	if _, _, err := follower.Service.Activity().List(t.Context(), apitest.Authenticate(t, follower, key)); !isCode(err, apierror.FunctionNotAllowed) {
 		t.Errorf("listing with a tenant's key: got %v, want FUNCTION_NOT_ALLOWED", err)
 	}
 	killed := time.Now()
@@ -91,10 +91,10 @@ func TestQueries_AreListedAndKilledFromAnyNode(t *testing.T) {
 		}
 	}
 	for _, r := range queries {
-		endedWith(t, r, killed, refusal.QueryKilled)
+		endedWith(t, r, killed, apierror.QueryKilled)
 	}
 	for _, id := range []string{list[0].ID, "x", "x.1", list[0].ID + "0"} {
-		if err := follower.Service.Activity().Kill(t.Context(), operator, id); !isCode(err, refusal.NotFound) {
+		if err := follower.Service.Activity().Kill(t.Context(), operator, id); !isCode(err, apierror.NotFound) {
 			t.Errorf("kill %s, which has ended: got %v, want NOT_FOUND", id, err)
 		}
 	}
@@ -111,7 +111,7 @@ func TestQueries_EndWithTheRightToRun(t *testing.T) {
 	for _, one := range []struct {
 		name string
 		take func(account tenancy.Account, key string) error
-		code refusal.Code
+		code apierror.Code
 	}{
 		{"revoked", func(_ tenancy.Account, key string) error {
 			parsed, err := tenancy.ParseKey(key)
@@ -120,12 +120,12 @@ func TestQueries_EndWithTheRightToRun(t *testing.T) {
 			}
 			_, err = n.Service.Components().Keys.Revoke(t.Context(), operator, parsed.ID)
 			return err
-		}, refusal.InvalidToken},
+		}, apierror.InvalidToken},
 		{"suspended", func(a tenancy.Account, _ string) error {
 			suspended := tenancy.StatusSuspended
 			_, err := n.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: a.ID.String(), Status: &suspended})
 			return err
-		}, refusal.TenantSuspended},
+		}, apierror.TenantSuspended},
 	} {
 		account, key := c.Tenant(t, one.name)
 		read := run(n, key, one.name+", a read", statement.Request{Query: endless + counted})
@@ -154,14 +154,14 @@ func TestQueries_RefusesOneTooMany(t *testing.T) {
 		apitest.WaitFor(t, "one "+state, func() bool { return queryIn(t, n, operator, state) != "" })
 	}
 	_, err := ask(n, key, statement.Request{Query: "RETURN 1 AS x"})
-	wantSaid(t, "one too many", err, refusal.Overloaded, "queries")
+	wantSaid(t, "one too many", err, apierror.Overloaded, "queries")
 	must(t, n, other, "RETURN 1 AS x")
 	for _, state := range []string{"waiting", "running"} {
 		killed := time.Now()
 		if err := n.Service.Activity().Kill(t.Context(), operator, queryIn(t, n, operator, state)); err != nil {
 			t.Errorf("kill the one %s: %v", state, err)
 		}
-		endedWith(t, under[state], killed, refusal.QueryKilled)
+		endedWith(t, under[state], killed, apierror.QueryKilled)
 	}
 	must(t, n, key, "RETURN 1 AS x")
 }
@@ -225,7 +225,7 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 			{small, "memory of a write", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i WITH collect(t + i) AS l CREATE (:Never {n: size(l)})", 0, "max_query_memory_bytes", 1 << 20},
 		} {
 			principal, request := apitest.Authenticate(t, n, one.key), statement.Request{Query: one.query, Timeout: one.timeout}
-			refused := endedWith(t, run(n, one.key, one.what, request), time.Now(), refusal.QueryLimitExceeded)
+			refused := endedWith(t, run(n, one.key, one.what, request), time.Now(), apierror.QueryLimitExceeded)
 			if refused.Quota != one.quota || refused.Limit != one.limit {
 				t.Errorf("%s on %s: got %s %d (%s), want %s %d", one.what, n.Name, refused.Quota, refused.Limit, refused.Detail, one.quota, one.limit)
 			}
@@ -235,7 +235,7 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 			}
 			request.Principal = principal
 			_, err = n.Service.Transactions().Cypher(t.Context(), tx.ID, request, &answer{})
-			if !errors.As(err, &refused) || refused.Code != refusal.QueryLimitExceeded || refused.Quota != one.quota || refused.Limit != one.limit {
+			if !errors.As(err, &refused) || refused.Code != apierror.QueryLimitExceeded || refused.Quota != one.quota || refused.Limit != one.limit {
 				t.Errorf("%s in a transaction on %s: got %v, want %s", one.what, n.Name, err, one.quota)
 			}
 			if err := n.Service.Transactions().Rollback(t.Context(), principal, tx.ID); err != nil {
@@ -261,10 +261,10 @@ func TestLimits_AreNamedWhenTheLeaderServesARead(t *testing.T) {
 		t.Fatal("the follower serves the read itself")
 	}
 	for range size.Long(10, 40) {
-		var refused *refusal.Error
+		var refused *apierror.Error
 		apitest.WaitFor(t, "a read that reaches the leader in time", func() bool {
 			_, err := ask(follower, key, statement.Request{Query: endless + counted, Timeout: 25 * time.Millisecond})
-			return errors.As(err, &refused) && refused.Code == refusal.QueryLimitExceeded
+			return errors.As(err, &refused) && refused.Code == apierror.QueryLimitExceeded
 		})
 		if refused.Quota != "timeout_ms" || refused.Limit != 25 {
 			t.Errorf("got %q %d (%s), want timeout_ms 25", refused.Quota, refused.Limit, refused.Detail)
@@ -272,7 +272,7 @@ func TestLimits_AreNamedWhenTheLeaderServesARead(t *testing.T) {
 	}
 }
 
-func isCode(err error, code refusal.Code) bool {
-	var refused *refusal.Error
+func isCode(err error, code apierror.Code) bool {
+	var refused *apierror.Error
 	return errors.As(err, &refused) && refused.Code == code
 }

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -82,10 +82,10 @@ func TestReadCommitted_LockOutlivesItsClient(t *testing.T) {
 		second := l.begin("CREATE (:Note)", "")
 		l.cluster.Links.Isolate(l.leader.Name)
 		_, err := ask(l.at, l.key, statement.Request{Query: lockTag + " CREATE (:Invoice)", Timeout: 10 * time.Millisecond})
-		wantCode(l.T, "the abandoned write", err, refusal.UnknownOutcome)
+		wantCode(l.T, "the abandoned write", err, apierror.UnknownOutcome)
 		l.cluster.Links.Heal(l.leader.Name)
 		got, err := second.run(lockTag + " WITH t MATCH (i:Invoice) RETURN count(i)")
-		if err == nil && got.text() != "[1]" || err != nil && refusal.CodeOf(err) != refusal.Conflict {
+		if err == nil && got.text() != "[1]" || err != nil && apierror.CodeOf(err) != apierror.Conflict {
 			l.Errorf("under the lock: got %q and error %v, want the invoice, or a change of leader", got.text(), err)
 		}
 	}})
@@ -105,7 +105,7 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 			holder, adder := l.begin(lockTag, ""), l.begin(attachTag, "")
 			waiting := l.waitsAtCommit(adder)
 			_, err := holder.run("MATCH (t:Tag) DETACH DELETE t")
-			wantSaid(l.T, "the deletion", err, refusal.Conflict, "Deadlock")
+			wantSaid(l.T, "the deletion", err, apierror.Conflict, "Deadlock")
 			waiting.returns("")
 			l.single(tagUses, "[1]")
 		},
@@ -113,7 +113,7 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 			holder, adder := l.begin(lockTag, ""), l.begin(attachTag, "")
 			waiting := l.waitsIn(holder, "MATCH (t:Tag) DETACH DELETE t")
 			_, err := adder.commit()
-			wantSaid(l.T, "the commit", err, refusal.Conflict, "Deadlock")
+			wantSaid(l.T, "the commit", err, apierror.Conflict, "Deadlock")
 			waiting.returns("")
 			holder.mustCommit()
 			l.single("MATCH (p:Post) RETURN count(p)", "[0]")
@@ -163,14 +163,14 @@ func TestReadCommitted_LockedNodeKeepsItsRelationships(t *testing.T) {
 			adder.mustRun(attachTag, "")
 			waiting := l.waitsAtCommit(adder)
 			<-waiting.done
-			wantSaid(l.T, "the commit", waiting.err, refusal.Conflict, "keeps locked")
+			wantSaid(l.T, "the commit", waiting.err, apierror.Conflict, "keeps locked")
 			holder.mustCommit()
 			l.single(tagUses, "[0]")
 		},
 		"a commit is terminated": func(l locking) {
 			holder, waiting := l.begin(lockTag, ""), l.waitsAtCommit(l.begin(attachTag, ""))
 			l.single("SHOW TRANSACTIONS YIELD transactionId AS id, status WHERE status STARTS WITH 'Blocked' TERMINATE TRANSACTIONS id YIELD message RETURN message", `["Transaction terminated."]`)
-			wantCode(l.T, "the commit", waiting.ends(), refusal.QueryKilled)
+			wantCode(l.T, "the commit", waiting.ends(), apierror.QueryKilled)
 			holder.mustCommit()
 			l.single(tagUses, "[0]")
 		},
@@ -217,7 +217,7 @@ func TestReadCommitted_SerializableWriterEndsTheHolder(t *testing.T) {
 	deletes := func(l locking, holder *heldTx) {
 		holder.mustRun("MATCH (t:Tag) DETACH DELETE t", "")
 		_, err := holder.commit()
-		wantCode(l.T, "the holder's commit", err, refusal.Conflict)
+		wantCode(l.T, "the holder's commit", err, apierror.Conflict)
 		l.single(tagUses, "[1]")
 	}
 	atReadCommitted(t, map[string]func(locking){
@@ -360,11 +360,11 @@ func TestReadCommitted_WaitsEndWithTheirGrounds(t *testing.T) {
 	tests := map[string]func(locking){}
 	for name, one := range map[string]struct {
 		method, path, body string
-		want               refusal.Code
+		want               apierror.Code
 	}{
-		"revoked":   {"POST", "/admin/keys/KEY/revoke", "", refusal.InvalidToken},
-		"suspended": {"PATCH", "/admin/tenants/TENANT", `{"status": "suspended"}`, refusal.TenantSuspended},
-		"deleted":   {"DELETE", "/admin/tenants/TENANT", "", refusal.NotFound},
+		"revoked":   {"POST", "/admin/keys/KEY/revoke", "", apierror.InvalidToken},
+		"suspended": {"PATCH", "/admin/tenants/TENANT", `{"status": "suspended"}`, apierror.TenantSuspended},
+		"deleted":   {"DELETE", "/admin/tenants/TENANT", "", apierror.NotFound},
 	} {
 		tests[name] = func(l locking) {
 			p := apitest.Authenticate(l, l.leader, l.key)
@@ -389,7 +389,7 @@ func TestTransactions_EndWhenTheirLeaderFallsSilent(t *testing.T) {
 		later := l.waitsIn(l.begin(raiseFirst, "[1]"), lockTag)
 		l.cluster.Links.Freeze(l.leader.Name)
 		<-time.After(5 * time.Second) // an election, and the grace for the old leader
-		wantCode(l.T, "a later statement", later.ends(), refusal.Conflict)
+		wantCode(l.T, "a later statement", later.ends(), apierror.Conflict)
 		wantCode(l.T, "a first statement, which the next leader runs", first.ends(), "")
 	}})
 }

@@ -14,12 +14,12 @@ import (
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -82,7 +82,7 @@ func refusesAll(t *testing.T, service reflect.Value, callers map[string]tenancy.
 			asked++
 			results := service.Method(i).Call(arguments)
 			err, _ := results[len(results)-1].Interface().(error)
-			if code(err) != refusal.FunctionNotAllowed {
+			if code(err) != apierror.FunctionNotAllowed {
 				t.Errorf("%s.%s as %s: got %v, want FUNCTION_NOT_ALLOWED", service.Type(), method.Name, name, err)
 			}
 		}
@@ -126,36 +126,36 @@ func sameWords(t *testing.T, c *apitest.Cluster, account tenancy.Account) {
 		second := func(_ any, err error) error { return err }
 		for what, one := range map[string]struct {
 			err  error
-			want refusal.Code
+			want apierror.Code
 		}{
-			"a tenant's name":             {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "\n"})), refusal.BadRequest},
-			"a plan nobody knows":         {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "x", Plan: golden})), refusal.BadRequest},
-			"a name that is taken":        {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "ann"})), refusal.AlreadyExists},
-			"no tenant to show":           {second(s.Components().Tenants.Get(ctx, op, "t999")), refusal.NotFound},
-			"no tenant's id":              {second(s.Components().Tenants.Get(ctx, op, "ann")), refusal.NotFound},
-			"no tenant to change":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: "t999"})), refusal.NotFound},
-			"deleted by a change":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: id, Status: &deleted})), refusal.BadRequest},
-			"a change to no plan":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: id, Plan: &golden})), refusal.BadRequest},
-			"no tenant to delete":         {s.Components().Tenants.Delete(ctx, op, "t999"), refusal.NotFound},
-			"no tenant's usage":           {second(s.Components().Tenants.Usage(ctx, op, "t999")), refusal.NotFound},
-			"no tenant's usage as a tool": {second(s.ToolTenantUsage(ctx, op, "t999")), refusal.NotFound},
-			"a key of no tenant":          {second(s.Components().Keys.Create(ctx, op, keys.Spec{Tenant: "t999", Name: "k"})), refusal.NotFound},
-			"a key's name":                {second(s.Components().Keys.Create(ctx, op, keys.Spec{Tenant: id, Name: "\n"})), refusal.BadRequest},
-			"no key to revoke":            {second(s.Components().Keys.Revoke(ctx, op, "0123456789abcdef")), refusal.NotFound},
-			"no key to rotate":            {second(s.Components().Keys.Rotate(ctx, op, keys.Rotation{ID: "0123456789abcdef"})), refusal.NotFound},
-			"an ended key to rotate":      {second(s.Components().Keys.Rotate(ctx, op, keys.Rotation{ID: ended.Record.ID})), refusal.Conflict},
-			"leadership to nobody":        {s.TransferLeadership(ctx, op, "n9"), refusal.NotFound},
-			"nobody to drain":             {second(s.DrainMember(ctx, op, "n9")), refusal.NotFound},
-			"nobody's way out":            {second(s.DrainOf(ctx, op, "n9")), refusal.NotFound},
-			"nobody to take back":         {second(s.UndrainMember(ctx, op, "n9")), refusal.NotFound},
-			"nobody to remove":            {second(s.RemoveMember(ctx, op, "n9")), refusal.NotFound},
-			"records, more than a page":   {second(s.AuditAll(ctx, op, api.AuditQuery{Limit: -1})), refusal.BadRequest},
-			"no query's id":               {s.Activity().Kill(ctx, op, "x"), refusal.NotFound},
-			"an import into no database":  {second(s.Components().Restores.Import(ctx, op, restores.Import{Tenant: id, Database: "No!"})), refusal.BadRequest},
-			"a piece for no database":     {second(s.Components().Restores.Import(ctx, op, restores.Import{Tenant: id, Database: "No!", Piece: &restores.ImportPiece{}})), refusal.BadRequest},
-			"no query here":               {s.Activity().Kill(ctx, op, n.Raft.Self().ID+".99"), refusal.NotFound},
-			"no query there":              {s.Activity().Kill(ctx, op, leader.Raft.Self().ID+".99"), refusal.NotFound},
-			"no query to show":            {second(s.Activity().Get(ctx, op, "x.1")), refusal.NotFound},
+			"a tenant's name":             {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "\n"})), apierror.BadRequest},
+			"a plan nobody knows":         {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "x", Plan: golden})), apierror.BadRequest},
+			"a name that is taken":        {second(s.Components().Tenants.Create(ctx, op, tenants.Spec{Name: "ann"})), apierror.AlreadyExists},
+			"no tenant to show":           {second(s.Components().Tenants.Get(ctx, op, "t999")), apierror.NotFound},
+			"no tenant's id":              {second(s.Components().Tenants.Get(ctx, op, "ann")), apierror.NotFound},
+			"no tenant to change":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: "t999"})), apierror.NotFound},
+			"deleted by a change":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: id, Status: &deleted})), apierror.BadRequest},
+			"a change to no plan":         {second(s.Components().Tenants.Update(ctx, op, tenants.Change{ID: id, Plan: &golden})), apierror.BadRequest},
+			"no tenant to delete":         {s.Components().Tenants.Delete(ctx, op, "t999"), apierror.NotFound},
+			"no tenant's usage":           {second(s.Components().Tenants.Usage(ctx, op, "t999")), apierror.NotFound},
+			"no tenant's usage as a tool": {second(s.ToolTenantUsage(ctx, op, "t999")), apierror.NotFound},
+			"a key of no tenant":          {second(s.Components().Keys.Create(ctx, op, keys.Spec{Tenant: "t999", Name: "k"})), apierror.NotFound},
+			"a key's name":                {second(s.Components().Keys.Create(ctx, op, keys.Spec{Tenant: id, Name: "\n"})), apierror.BadRequest},
+			"no key to revoke":            {second(s.Components().Keys.Revoke(ctx, op, "0123456789abcdef")), apierror.NotFound},
+			"no key to rotate":            {second(s.Components().Keys.Rotate(ctx, op, keys.Rotation{ID: "0123456789abcdef"})), apierror.NotFound},
+			"an ended key to rotate":      {second(s.Components().Keys.Rotate(ctx, op, keys.Rotation{ID: ended.Record.ID})), apierror.Conflict},
+			"leadership to nobody":        {s.TransferLeadership(ctx, op, "n9"), apierror.NotFound},
+			"nobody to drain":             {second(s.DrainMember(ctx, op, "n9")), apierror.NotFound},
+			"nobody's way out":            {second(s.DrainOf(ctx, op, "n9")), apierror.NotFound},
+			"nobody to take back":         {second(s.UndrainMember(ctx, op, "n9")), apierror.NotFound},
+			"nobody to remove":            {second(s.RemoveMember(ctx, op, "n9")), apierror.NotFound},
+			"records, more than a page":   {second(s.AuditAll(ctx, op, api.AuditQuery{Limit: -1})), apierror.BadRequest},
+			"no query's id":               {s.Activity().Kill(ctx, op, "x"), apierror.NotFound},
+			"an import into no database":  {second(s.Components().Restores.Import(ctx, op, restores.Import{Tenant: id, Database: "No!"})), apierror.BadRequest},
+			"a piece for no database":     {second(s.Components().Restores.Import(ctx, op, restores.Import{Tenant: id, Database: "No!", Piece: &restores.ImportPiece{}})), apierror.BadRequest},
+			"no query here":               {s.Activity().Kill(ctx, op, n.Raft.Self().ID+".99"), apierror.NotFound},
+			"no query there":              {s.Activity().Kill(ctx, op, leader.Raft.Self().ID+".99"), apierror.NotFound},
+			"no query to show":            {second(s.Activity().Get(ctx, op, "x.1")), apierror.NotFound},
 		} {
 			if got := code(one.err); got != one.want {
 				t.Errorf("%s on %s: got %v, want %s", what, n.Name, one.err, one.want)
@@ -206,24 +206,24 @@ func TestCypher_HoldsARequestToItsBounds(t *testing.T) {
 	beforeRestore := c.Bookmark(t, account.ID, bookmark.Position{Epoch: leader.Machine.Epoch() + 1, Index: 1})
 	for what, one := range map[string]struct {
 		request statement.Request
-		want    refusal.Code
+		want    apierror.Code
 	}{
-		"a read of another epoch":  {statement.Request{Query: read, Bookmark: beforeRestore}, refusal.BookmarkInvalid},
-		"a write of another epoch": {statement.Request{Query: write, Bookmark: beforeRestore}, refusal.BookmarkInvalid},
-		"no such level":            {statement.Request{Query: read, Consistency: "now"}, refusal.BadRequest},
-		"no bookmark":              {statement.Request{Query: read, Consistency: statement.AtBookmark}, refusal.BadRequest},
-		"a write here alone":       {statement.Request{Query: write, Consistency: statement.Local}, refusal.BadRequest},
-		"a write at no bookmark":   {statement.Request{Query: write, Bookmark: "nxb_x"}, refusal.BookmarkInvalid},
-		"a long key":               {statement.Request{Query: write, IdempotencyKey: strings.Repeat("k", 256)}, refusal.BadRequest},
-		"a key with a space":       {statement.Request{Query: write, IdempotencyKey: "a b"}, refusal.BadRequest},
-		"younger than can be":      {statement.Request{Query: read, Consistency: statement.Local, MaxStaleness: 1}, refusal.Stale},
-		"no database's name":       {statement.Request{Query: read, Database: "No!"}, refusal.BadRequest},
+		"a read of another epoch":  {statement.Request{Query: read, Bookmark: beforeRestore}, apierror.BookmarkInvalid},
+		"a write of another epoch": {statement.Request{Query: write, Bookmark: beforeRestore}, apierror.BookmarkInvalid},
+		"no such level":            {statement.Request{Query: read, Consistency: "now"}, apierror.BadRequest},
+		"no bookmark":              {statement.Request{Query: read, Consistency: statement.AtBookmark}, apierror.BadRequest},
+		"a write here alone":       {statement.Request{Query: write, Consistency: statement.Local}, apierror.BadRequest},
+		"a write at no bookmark":   {statement.Request{Query: write, Bookmark: "nxb_x"}, apierror.BookmarkInvalid},
+		"a long key":               {statement.Request{Query: write, IdempotencyKey: strings.Repeat("k", 256)}, apierror.BadRequest},
+		"a key with a space":       {statement.Request{Query: write, IdempotencyKey: "a b"}, apierror.BadRequest},
+		"younger than can be":      {statement.Request{Query: read, Consistency: statement.Local, MaxStaleness: 1}, apierror.Stale},
+		"no database's name":       {statement.Request{Query: read, Database: "No!"}, apierror.BadRequest},
 	} {
 		if _, err := ask(follower, key, one.request); code(err) != one.want {
 			t.Errorf("%s: got %v, want %s", what, err, one.want)
 		}
 	}
-	if _, err := begin(c, key, 0, transaction.TxSpec{Bookmark: beforeRestore}); code(err) != refusal.BookmarkInvalid {
+	if _, err := begin(c, key, 0, transaction.TxSpec{Bookmark: beforeRestore}); code(err) != apierror.BookmarkInvalid {
 		t.Errorf("a bookmark of another epoch: got %v, want BOOKMARK_INVALID", err)
 	}
 	for _, request := range []statement.Request{{Query: read, Timeout: time.Hour}, {Query: read, Consistency: statement.Local, MaxStaleness: time.Hour}} {
@@ -247,8 +247,8 @@ func TestCypher_HoldsARequestToItsBounds(t *testing.T) {
 	if _, err := leader.Service.Components().Tenants.Update(t.Context(), c.Operator(t, leader), tenants.Change{ID: account.ID.String(), Limits: &nothing}); err != nil {
 		t.Fatal(err)
 	}
-	var refused *refusal.Error
-	if _, err := ask(leader, key, statement.Request{Query: read}); !errors.As(err, &refused) || refused.Code != refusal.QueryLimitExceeded || refused.Quota != "max_result_rows" {
+	var refused *apierror.Error
+	if _, err := ask(leader, key, statement.Request{Query: read}); !errors.As(err, &refused) || refused.Code != apierror.QueryLimitExceeded || refused.Quota != "max_result_rows" {
 		t.Errorf("a limit of 0 rows: got %v, want QUERY_LIMIT_EXCEEDED for max_result_rows", err)
 	}
 }
@@ -266,13 +266,13 @@ func TestCypher_AKeyKeepsItsRefusalAndLargeAnswers(t *testing.T) {
 	must(t, leader, key, "CREATE CONSTRAINT one FOR (u:User) REQUIRE u.mail IS UNIQUE")
 	must(t, leader, key, "CREATE (:User {mail: 'a'})")
 	doubled := statement.Request{Query: "CREATE (:User {mail: 'a'})", IdempotencyKey: "doubled"}
-	var first *refusal.Error
-	if _, err := ask(leader, key, doubled); !errors.As(err, &first) || first.Code != refusal.ConstraintViolation {
+	var first *apierror.Error
+	if _, err := ask(leader, key, doubled); !errors.As(err, &first) || first.Code != apierror.ConstraintViolation {
 		t.Fatalf("got %v, want CONSTRAINT_VIOLATION", err)
 	}
 	must(t, leader, key, "MATCH (u:User) DELETE u")
 	for _, n := range c.Nodes {
-		var again *refusal.Error
+		var again *apierror.Error
 		if _, err := ask(n, key, doubled); !errors.As(err, &again) || again.Code != first.Code || again.Detail != first.Detail {
 			t.Errorf("%s: got %v, want %v as at first", n.Name, err, first)
 		}

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/restores"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -229,19 +229,19 @@ func TestRestoreInPlace_OpenWork(t *testing.T) {
 	reader.mustRun(t, countP, "[3]")
 	reader.mustCommit(t)
 	_, err := writer.commit()
-	wantCode(t, "a commit", err, refusal.Conflict)
+	wantCode(t, "a commit", err, apierror.Conflict)
 	_, err = late.run("CREATE (:P)")
-	wantCode(t, "a write in an older transaction", err, refusal.Conflict)
-	wantSaid(t, "a step of an older import", importStep(1), refusal.BadRequest, "replaced or restored")
+	wantCode(t, "a write in an older transaction", err, apierror.Conflict)
+	wantSaid(t, "a step of an older import", importStep(1), apierror.BadRequest, "replaced or restored")
 	_, err = ask(n, r.key, once)
-	wantSaid(t, "the retry of a write that the swap has undone", err, refusal.IdempotencyMismatch, "replaced or restored")
+	wantSaid(t, "the retry of a write that the swap has undone", err, apierror.IdempotencyMismatch, "replaced or restored")
 	r.want(n, countP, "[2]")
 	r.want(n, "CALL db.index.fulltext.queryNodes('words', 'whale') YIELD node RETURN node.i", "[2]")
 	r.want(n, "CALL db.index.vector.queryNodes('near', 1, [0.9, 0.1]) YIELD node RETURN node.i", "[1]")
 	r.want(n, "SHOW DATABASES YIELD name, default WHERE name <> 'system' RETURN default", "[true]")
 	mustBegin(t, c, r.key, transaction.TxSpec{}).mustRun(t, "CREATE (n) RETURN id(n)", "[3]")
 	_, err = ask(n, r.key, statement.Request{Query: "CREATE (:P {i: 1})"})
-	wantCode(t, "a duplicate", err, refusal.ConstraintViolation)
+	wantCode(t, "a duplicate", err, apierror.ConstraintViolation)
 }
 
 func TestRestoreInPlace_RespectsTheMemoryBudget(t *testing.T) {
@@ -254,7 +254,7 @@ func TestRestoreInPlace_RespectsTheMemoryBudget(t *testing.T) {
 	c.Leader(t)
 	r.want(r.via, countP, "[5000]")
 	_, err := r.prepare(backup, "default")
-	wantSaid(t, "a second copy", err, refusal.StorageQuotaExceeded, "memory.budget")
+	wantSaid(t, "a second copy", err, apierror.StorageQuotaExceeded, "memory.budget")
 	r.want(r.via, countP, "[5000]")
 }
 
@@ -269,7 +269,7 @@ func TestRestoreInPlace_RespectsTheDiskReserve(t *testing.T) {
 	r.via.SetDisk(t, reserve.Low)
 	apitest.WaitFor(t, "the short disk to be noticed", func() bool { return r.via.Raft.CheckDisks() != nil })
 	_, err := r.prepare(backup, "default")
-	wantSaid(t, "a restore", err, refusal.Overloaded, "disk")
+	wantSaid(t, "a restore", err, apierror.Overloaded, "disk")
 	r.swap(replaced)
 	r.want(r.via, countP, "[2]")
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v6/neo4j"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
@@ -81,9 +81,9 @@ func TestRights_ATransactionNeedsTheSameRights(t *testing.T) {
 		for j, other := range keys {
 			if taken := (session{c: c, key: other, id: own.id}); i != j {
 				_, err := taken.run(documents)
-				wantCode(t, fmt.Sprintf("key %d reads in the transaction of key %d", j, i), err, refusal.NotFound)
+				wantCode(t, fmt.Sprintf("key %d reads in the transaction of key %d", j, i), err, apierror.NotFound)
 				_, err = taken.commit()
-				wantCode(t, fmt.Sprintf("key %d commits the transaction of key %d", j, i), err, refusal.NotFound)
+				wantCode(t, fmt.Sprintf("key %d commits the transaction of key %d", j, i), err, apierror.NotFound)
 			}
 		}
 		own.mustCommit(t)
@@ -158,7 +158,7 @@ func TestRights_TokensTakeTheirRoleFromClaims(t *testing.T) {
 		r.wantRefusal(token("member", "ann"), "CREATE ()", "")
 		for _, invalid := range []string{token(nil, "ann"), token("", "ann"), token([]string{"member", "*"}, "ann"), token("member", true)} {
 			_, err := r.node.Service.Authenticate(invalid)
-			wantCode(t, "a token without one valid role", err, refusal.InvalidToken)
+			wantCode(t, "a token without one valid role", err, apierror.InvalidToken)
 		}
 	}
 	s := mustBegin(t, c, token("member", "ann"), transaction.TxSpec{})

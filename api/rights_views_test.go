@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/restores"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -103,7 +103,7 @@ func TestRights_AChunkBringsNoActiveRole(t *testing.T) {
 		piece.After = pieces.Made().Digest
 		_, err = r.node.Service.Components().Restores.Import(t.Context(), c.Operator(t, r.node), restores.Import{Tenant: target.ID.String(), Piece: &piece})
 	}
-	if wantCode(t, "a copy with an active role", err, refusal.BadRequest); !strings.Contains(fmt.Sprint(err), "must be paused") {
+	if wantCode(t, "a copy with an active role", err, apierror.BadRequest); !strings.Contains(fmt.Sprint(err), "must be paused") {
 		t.Errorf("got %v", err)
 	}
 	r.want(key, listRoles, "")
@@ -122,7 +122,7 @@ func TestRights_NoTransactionStaysOnAReplacedDatabase(t *testing.T) {
 	s.mustRun(t, documents, `["ann"]`)
 	r.run("CREATE OR REPLACE DATABASE neo4j AS COPY OF old; DROP ROLE member")
 	_, err := s.run(documents)
-	wantCode(t, "a read after the replacement", err, refusal.Conflict)
+	wantCode(t, "a read after the replacement", err, apierror.Conflict)
 }
 
 func TestRights_ARepeatedDenialConflictsWithItsRevocation(t *testing.T) {
@@ -140,7 +140,7 @@ func TestRights_ARepeatedDenialConflictsWithItsRevocation(t *testing.T) {
 	if err == nil {
 		_, err = s.commit()
 	}
-	wantCode(t, "a grant without the denial before it", err, refusal.Conflict)
+	wantCode(t, "a grant without the denial before it", err, apierror.Conflict)
 }
 
 func TestRights_ExportsAndMigrationsCarryRoles(t *testing.T) {
@@ -241,7 +241,7 @@ func TestRights_ViewsTakeMemoryLast(t *testing.T) {
 		again(t, n, both*2/3)
 		r.want(r.owner, countTexts, "[2000]")
 		_, err := ask(n, r.ann, statement.Request{Query: countTexts})
-		wantCode(t, "a view without room", err, refusal.Overloaded)
+		wantCode(t, "a view without room", err, apierror.Overloaded)
 		if got := n.Figure("nexus_view_bytes"); got != 0 {
 			t.Errorf("the failed build has left %v bytes", got)
 		}

@@ -9,12 +9,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
@@ -156,16 +156,16 @@ func TestScenario_HolderAnswersByItsOwnMachine(t *testing.T) {
 			query, key    string
 			columns, rows string
 			created       uint64
-			refused       refusal.Code
+			refused       apierror.Code
 			kept          bool // only the fact that it was applied
 		}{
 			{query: "CREATE (:Once)", columns: "[]", created: 1},
 			{query: "UNWIND range(1, 3) AS i CREATE (o:Few {i: i}) RETURN o.i AS i, 'x' AS x", columns: "[i x]", rows: `[1,"x"][2,"x"][3,"x"]`, created: 3},
 			{query: "CREATE (o:None) WITH o WHERE o.i = 1 RETURN o.i AS i", columns: "[i]", created: 1},
 			{query: "CREATE (o:Keyed) RETURN 7 AS x", key: "few", columns: "[x]", rows: "[7]", created: 1},
-			{query: many, refused: refusal.AnswerLost, created: 200},
+			{query: many, refused: apierror.AnswerLost, created: 200},
 			{query: many, key: "many", columns: "[i]", created: 200, kept: true},
-			{query: "CREATE (u:User {mail: 'a'}) RETURN u.mail AS m", key: "refused", refused: refusal.ConstraintViolation},
+			{query: "CREATE (u:User {mail: 'a'}) RETURN u.mail AS m", key: "refused", refused: apierror.ConstraintViolation},
 		} {
 			release := s.leader.Gate.Hold()
 			defer release()
@@ -177,7 +177,7 @@ func TestScenario_HolderAnswersByItsOwnMachine(t *testing.T) {
 			}
 			release()
 			must(t, s.leader, s.key, "RETURN 1 AS x") // waits until its machine has caught up
-			summary, refused := write.summary, new(refusal.Error)
+			summary, refused := write.summary, new(apierror.Error)
 			if errors.As(write.err, &refused) && refused.Applied != nil {
 				summary.Stats, summary.Bookmark = refused.Applied.Stats, refused.Applied.Bookmark
 			}
@@ -253,7 +253,7 @@ func TestScenario_TheClientLeavesAWriteUnderWay(t *testing.T) {
 			return err == nil && got.text() == "[1]"
 		})
 		leave()
-		wantCode(t, "a write whose client left", <-left, refusal.UnknownOutcome)
+		wantCode(t, "a write whose client left", <-left, apierror.UnknownOutcome)
 		for _, release := range releases {
 			release()
 		}
@@ -290,7 +290,7 @@ func TestScenario_RowsThatBreakOff(t *testing.T) {
 			Principal: p, Query: "UNWIND range(1, 200) AS i CREATE (:Once) RETURN $text AS text",
 			Parameters: value.NewMap([]string{"text"}, []value.Value{value.String(strings.Repeat("x", large/10))}),
 		}, sink)
-		wantCode(t, "an answer that broke off", err, refusal.AnswerLost)
+		wantCode(t, "an answer that broke off", err, apierror.AnswerLost)
 		if len(sink.rows) == 0 || len(sink.rows) == rows {
 			t.Errorf("%d of %d rows were sent, want some but not all", len(sink.rows), rows)
 		}
@@ -381,7 +381,7 @@ func TestScenario_ALeaderThatStoodStill(t *testing.T) {
 			"the end of a database": func(ctx context.Context) error { return s.leader.Service.DropDatabase(ctx, p, "newer", nil) },
 		} {
 			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-			wantCode(t, what, ask(ctx), refusal.NoLeader)
+			wantCode(t, what, ask(ctx), apierror.NoLeader)
 			cancel()
 		}
 	})

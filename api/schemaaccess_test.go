@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -32,7 +32,7 @@ func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
 		"CALL apoc.cypher.run('CALL apoc.schema.nodes()', {})", "CALL apoc.schema.nodes() YIELD name CREATE (:Copy {name: name})",
 	} {
 		_, err := ask(n, limited.Text, statement.Request{Query: text})
-		wantSaid(t, text, err, refusal.FunctionNotAllowed, "schema.read")
+		wantSaid(t, text, err, apierror.FunctionNotAllowed, "schema.read")
 		must(t, n, full, text)
 	}
 	for _, text := range []string{"CALL db.schema.visualization()", "CALL apoc.meta.graph()", "CALL apoc.refactor.rename.label('A', 'B', [0]) YIELD constraints RETURN constraints"} {
@@ -79,9 +79,9 @@ func TestCypher_ShowAmongOtherClausesNeedsThePermissionsOfAll(t *testing.T) {
 	} {
 		must(t, n, full, text)
 		_, err := ask(n, data, statement.Request{Query: text})
-		wantSaid(t, text, err, refusal.FunctionNotAllowed, "schema.read")
+		wantSaid(t, text, err, apierror.FunctionNotAllowed, "schema.read")
 		_, err = ask(n, schema, statement.Request{Query: text})
-		wantSaid(t, text, err, refusal.FunctionNotAllowed, "cypher.")
+		wantSaid(t, text, err, apierror.FunctionNotAllowed, "cypher.")
 	}
 	for _, function := range []string{"apoc.map.fromNodes('A', 'k')", "apoc.cypher.runFirstColumnSingle('MATCH (a:A) RETURN a.k', {})", "apoc.meta.nodes.count(['A'])"} {
 		if got, err := ask(n, schema, statement.Request{Query: "SHOW INDEXES YIELD name RETURN " + function}); err == nil {

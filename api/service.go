@@ -12,6 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/control"
@@ -39,7 +40,6 @@ import (
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/query/staging"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -105,7 +105,7 @@ type Config struct {
 
 // Service implements everything that callers can ask for. It is safe for concurrent use. Close stops it.
 type Service struct {
-	*refusal.Explainer
+	*apierror.Explainer
 	*members.Group
 	*query.Engine
 
@@ -156,7 +156,7 @@ func New(c Config) (*Service, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Service{
-		Explainer: refusal.NewExplainer(c.Logger), machine: c.Machine, node: c.Node, version: c.Version, logger: c.Logger, settings: c.TenantSettings,
+		Explainer: apierror.NewExplainer(c.Logger), machine: c.Machine, node: c.Node, version: c.Version, logger: c.Logger, settings: c.TenantSettings,
 		audit: c.Audit, auditHeadsEvery: cmp.Or(c.AuditHeadsEvery, headsEvery),
 		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries), recent: new(recent.Recorder),
 	}

@@ -14,9 +14,9 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/leaks"
 	"github.com/hivellm/nexus/tenancy"
@@ -73,8 +73,8 @@ func must(t *testing.T, n *apitest.Node, key, text string) *answer {
 	return out
 }
 
-func code(err error) refusal.Code {
-	if e, ok := errors.AsType[*refusal.Error](err); ok {
+func code(err error) apierror.Code {
+	if e, ok := errors.AsType[*apierror.Error](err); ok {
 		return e.Code
 	}
 	return ""
@@ -110,7 +110,7 @@ func TestService_ThreeNodes(t *testing.T) {
 			if err != nil || got.text() != "[1]" || got.summary.Consistency != statement.AtBookmark {
 				t.Errorf("a read at the bookmark: got %v and error %v, want 1 node", got, err)
 			}
-			if _, err := ask(n, bob, statement.Request{Query: "RETURN 1 AS n", Bookmark: made.summary.Bookmark}); code(err) != refusal.BookmarkInvalid {
+			if _, err := ask(n, bob, statement.Request{Query: "RETURN 1 AS n", Bookmark: made.summary.Bookmark}); code(err) != apierror.BookmarkInvalid {
 				t.Errorf("another tenant's bookmark: got %v, want BOOKMARK_INVALID", err)
 			}
 		}
@@ -127,7 +127,7 @@ func TestService_ThreeNodes(t *testing.T) {
 			t.Errorf("the write with a key was applied %s times, want once", got)
 		}
 		request.Query = "CREATE (:Other)"
-		if _, err := ask(c.Nodes[1], ann, request); code(err) != refusal.IdempotencyMismatch {
+		if _, err := ask(c.Nodes[1], ann, request); code(err) != apierror.IdempotencyMismatch {
 			t.Errorf("the key with another query: got %v, want IDEMPOTENCY_MISMATCH", err)
 		}
 	})
@@ -135,13 +135,13 @@ func TestService_ThreeNodes(t *testing.T) {
 		must(t, c.Nodes[0], ann, "CREATE CONSTRAINT one FOR (u:User) REQUIRE u.mail IS UNIQUE")
 		for i, n := range c.Nodes {
 			_, err := ask(n, ann, statement.Request{Query: "CREATE (:User {mail: 'a'})"})
-			if want := refusal.ConstraintViolation; i > 0 && code(err) != want {
+			if want := apierror.ConstraintViolation; i > 0 && code(err) != want {
 				t.Errorf("a duplicate value on node %d: got %v, want CONSTRAINT_VIOLATION", i, err)
 			}
-			if _, err := ask(n, ann, statement.Request{Query: "CREATE (:X) RETURN y"}); code(err) != refusal.QuerySemantic && code(err) != refusal.QuerySyntax {
+			if _, err := ask(n, ann, statement.Request{Query: "CREATE (:X) RETURN y"}); code(err) != apierror.QuerySemantic && code(err) != apierror.QuerySyntax {
 				t.Errorf("an undefined variable: got %v, want QUERY_SEMANTIC or QUERY_SYNTAX", err)
 			}
-			if _, err := ask(n, ann, statement.Request{Query: "RETURN 1 AS n", Database: "nowhere"}); code(err) != refusal.NotFound {
+			if _, err := ask(n, ann, statement.Request{Query: "RETURN 1 AS n", Database: "nowhere"}); code(err) != apierror.NotFound {
 				t.Errorf("a missing database: got %v, want NOT_FOUND", err)
 			}
 		}
@@ -195,7 +195,7 @@ func untilAnswered(c *apitest.Cluster, key string, request statement.Request, fi
 		if _, err = ask(c.Nodes[(first+try)%len(c.Nodes)], key, request); err == nil {
 			return nil
 		}
-		if e := new(refusal.Error); !errors.As(err, &e) || e.RetryAfter() == 0 && e.Code != refusal.UnknownOutcome {
+		if e := new(apierror.Error); !errors.As(err, &e) || e.RetryAfter() == 0 && e.Code != apierror.UnknownOutcome {
 			return err
 		}
 	}
@@ -224,7 +224,7 @@ func TestService_RevokedAndSuspended(t *testing.T) {
 	if _, err := node.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: account.ID.String(), Status: &suspended}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := node.Service.Authenticate(key); code(err) != refusal.TenantSuspended {
+	if _, err := node.Service.Authenticate(key); code(err) != apierror.TenantSuspended {
 		t.Errorf("a suspended tenant: got %v, want TENANT_SUSPENDED", err)
 	}
 	if _, err := node.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: account.ID.String(), Status: &active}); err != nil {
@@ -234,10 +234,10 @@ func TestService_RevokedAndSuspended(t *testing.T) {
 	if _, err := node.Service.Components().Keys.Revoke(t.Context(), operator, principal.KeyID()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := node.Service.Authenticate(key); code(err) != refusal.InvalidToken {
+	if _, err := node.Service.Authenticate(key); code(err) != apierror.InvalidToken {
 		t.Errorf("a revoked key: got %v, want INVALID_TOKEN", err)
 	}
-	if _, err := node.Service.Components().Tenants.Create(t.Context(), principal, tenants.Spec{Name: "x"}); code(err) != refusal.FunctionNotAllowed {
+	if _, err := node.Service.Components().Tenants.Create(t.Context(), principal, tenants.Spec{Name: "x"}); code(err) != apierror.FunctionNotAllowed {
 		t.Errorf("creating a tenant with a tenant's key: got %v, want FUNCTION_NOT_ALLOWED", err)
 	}
 	s, ctx := node.Service, t.Context()
@@ -248,13 +248,13 @@ func TestService_RevokedAndSuspended(t *testing.T) {
 		"a tool's databases": second(s.ToolDatabases(ctx, principal, nil)),
 		"a read":             second(s.Cypher(ctx, statement.Request{Principal: principal, Query: "RETURN 1 AS x"}, &answer{})),
 	} {
-		wantCode(t, what+" for a key that ended meanwhile", err, refusal.InvalidToken)
+		wantCode(t, what+" for a key that ended meanwhile", err, apierror.InvalidToken)
 	}
 	if err := s.Components().Tenants.Delete(ctx, operator, account.ID.String()); err != nil {
 		t.Fatal(err)
 	}
 	_, err := s.Cypher(ctx, statement.Request{Principal: principal, Query: "CREATE (:A)"}, &answer{})
-	wantCode(t, "a write for a tenant that is gone", err, refusal.NotFound)
+	wantCode(t, "a write for a tenant that is gone", err, apierror.NotFound)
 }
 
 func TestService_StateQuotaIsExact(t *testing.T) {
@@ -267,8 +267,8 @@ func TestService_StateQuotaIsExact(t *testing.T) {
 	}
 	must(t, node, key, "UNWIND range(1, 3) AS i CREATE (:N)")
 	_, err := ask(node, key, statement.Request{Query: "CREATE (:N)"})
-	var e *refusal.Error
-	if !errors.As(err, &e) || e.Code != refusal.StorageQuotaExceeded || e.Quota != "nodes" || e.Limit != 3 || e.Used != 3 {
+	var e *apierror.Error
+	if !errors.As(err, &e) || e.Code != apierror.StorageQuotaExceeded || e.Quota != "nodes" || e.Limit != 3 || e.Used != 3 {
 		t.Fatalf("one node too many: got %+v, want STORAGE_QUOTA_EXCEEDED for nodes, 3 of 3", e)
 	}
 	must(t, node, key, "MATCH (n:N) WITH n LIMIT 1 DELETE n")

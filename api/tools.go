@@ -5,7 +5,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/describe"
 	"github.com/hivellm/nexus/raft/survey"
@@ -13,7 +13,7 @@ import (
 )
 
 // Methods for the tools of agents. Each requires its tool's own function and charges a tenant one request. The cost is
-// stored in charged, which may be nil. Errors are *refusal.Error.
+// stored in charged, which may be nil. Errors are *apierror.Error.
 
 // ToolReport is what the MCP frontend reports about a finished request, for the records of the HTTP server that received it.
 type ToolReport struct {
@@ -24,7 +24,7 @@ type ToolReport struct {
 	// Rows is the number of rows in the answer; negative for none.
 	Rows int64
 	// Refused is nil if the request succeeded.
-	Refused *refusal.Error
+	Refused *apierror.Error
 	// Database is the canonical name of the database that the request asked for, if any.
 	Database string
 }

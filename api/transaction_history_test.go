@@ -9,10 +9,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 const historyAccounts = 6
@@ -148,7 +148,7 @@ func (s *session) settle() fate {
 		switch _, err := s.commit(); {
 		case err == nil:
 			return committed
-		case code(err) == refusal.Conflict:
+		case code(err) == apierror.Conflict:
 			return refused
 		}
 	}
@@ -185,7 +185,7 @@ func (h heldAt) settle() fate {
 	switch _, err := h.Commit(ctx); {
 	case err == nil:
 		return committed
-	case code(err) == refusal.UnknownOutcome:
+	case code(err) == apierror.UnknownOutcome:
 		return unknown
 	}
 	return refused

@@ -7,10 +7,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -48,14 +48,14 @@ func TestTransactions_BehindAMachineThatHangs(t *testing.T) {
 			return err == nil && got.text() == "[1]"
 		})
 		leave()
-		wantCode(t, "a commit whose client left", <-left, refusal.UnknownOutcome)
+		wantCode(t, "a commit whose client left", <-left, apierror.UnknownOutcome)
 		_, err := commitWithin(s.leader, s.key, queued.id, 50*time.Millisecond)
-		wantCode(t, "a commit that waits behind it", err, refusal.QueryLimitExceeded)
+		wantCode(t, "a commit that waits behind it", err, apierror.QueryLimitExceeded)
 		apitest.WaitFor(t, "the first one again, still unknown", func() bool { // or there was no time left to ask
 			_, err := commitWithin(s.leader, s.key, logged.id, 50*time.Millisecond)
-			return code(err) == refusal.UnknownOutcome
+			return code(err) == apierror.UnknownOutcome
 		})
-		wantSaid(t, "a rollback of what may be done", s.leader.Service.Transactions().Rollback(t.Context(), p, logged.id), refusal.NotFound, "commit has begun")
+		wantSaid(t, "a rollback of what may be done", s.leader.Service.Transactions().Rollback(t.Context(), p, logged.id), apierror.NotFound, "commit has begun")
 		release()
 		if done := logged.mustCommit(t); !done.Replayed || done.Stats.NodesCreated != 1 {
 			t.Errorf("the first commit: got %+v, want a replay with 1 node created", done)
@@ -96,19 +96,19 @@ func TestTransactions_AtALeaderThatFell(t *testing.T) {
 		const hurry = 50 * time.Millisecond
 		for what, id := range map[string]string{"one that was done": done.id, "one that was open": open.id} {
 			_, err := commitWithin(s.leader, s.key, id, hurry)
-			wantCode(t, "a commit of "+what, err, refusal.UnknownOutcome)
+			wantCode(t, "a commit of "+what, err, apierror.UnknownOutcome)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), hurry)
 		defer cancel()
 		_, err := s.leader.Service.Transactions().Cypher(ctx, open.id, statement.Request{Principal: p, Query: "RETURN 1 AS x"}, &answer{})
-		wantCode(t, "a statement", err, refusal.NoLeader)
+		wantCode(t, "a statement", err, apierror.NoLeader)
 		openEnds := commitLater(open.id)
 		apitest.WaitFor(t, "another leader", func() bool { // otherwise it may lead again and complete what is in its log
 			return s.follower.Service.Ready().Leader || s.third.Service.Ready().Leader
 		})
 		s.Links.Heal(s.leader.Name)
-		wantSaid(t, "a commit of the open one", <-openEnds, refusal.Conflict, "nothing was applied")
-		wantSaid(t, "a commit that began when it was cut off", <-caughtEnds, refusal.Conflict, "nothing was applied")
+		wantSaid(t, "a commit of the open one", <-openEnds, apierror.Conflict, "nothing was applied")
+		wantSaid(t, "a commit that began when it was cut off", <-caughtEnds, apierror.Conflict, "nothing was applied")
 		if again, err := commitWithin(s.leader, s.key, done.id, apitest.Patience); err != nil || !again.Replayed {
 			t.Errorf("a repeated commit: got %+v and error %v, want a replay", again, err)
 		}
@@ -134,7 +134,7 @@ func figureOf(n *apitest.Node, name, of string) float64 {
 // TestTransactions_StatementWhoseAnswerIsLost: the transaction may or may not contain the statement, which matters if it
 // writes.
 func TestTransactions_StatementWhoseAnswerIsLost(t *testing.T) {
-	for text, want := range map[string]refusal.Code{"CREATE (:A {text: $text})": refusal.UnknownOutcome, "RETURN size($text) AS n": refusal.NoLeader} {
+	for text, want := range map[string]apierror.Code{"CREATE (:A {text: $text})": apierror.UnknownOutcome, "RETURN size($text) AS n": apierror.NoLeader} {
 		t.Run(text, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newScene(t)

@@ -9,10 +9,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // TestTransactions_Apart: transactions do not affect other tenants or databases, and end with their database.
@@ -38,9 +38,9 @@ func TestTransactions_Apart(t *testing.T) {
 }
 
 // wantSaid checks an error's code and words in its detail.
-func wantSaid(t *testing.T, what string, err error, want refusal.Code, words string) {
+func wantSaid(t *testing.T, what string, err error, want apierror.Code, words string) {
 	t.Helper()
-	var e *refusal.Error
+	var e *apierror.Error
 	if !errors.As(err, &e) || e.Code != want || !strings.Contains(e.Detail, words) {
 		t.Errorf("%s: got %v, want %s with %q", what, err, want, words)
 	}
@@ -83,7 +83,7 @@ func txDatabases(t *testing.T, c *apitest.Cluster, key string) {
 	}
 	here.mustCommit(t) // a change of the node with the same id in the other database is no conflict
 	_, err := there.commit()
-	wantSaid(t, "of what was changed there", err, refusal.Conflict, "was changed since it began")
+	wantSaid(t, "of what was changed there", err, apierror.Conflict, "was changed since it began")
 	for name, want := range map[string]string{"default": `["default",1]`, "other": `["other",1]`} {
 		if got := in(name, look); got != want {
 			t.Errorf("database %s: got %s", name, got)
@@ -92,7 +92,7 @@ func txDatabases(t *testing.T, c *apitest.Cluster, key string) {
 	s := mustBegin(t, c, key, transaction.TxSpec{Database: "other"})
 	n := s.node()
 	_, err = n.Service.Transactions().Cypher(t.Context(), s.id, statement.Request{Principal: apitest.Authenticate(t, n, key), Query: look, Database: "default"}, &answer{})
-	wantSaid(t, "a statement for another database", err, refusal.BadRequest, `the database "other"`)
+	wantSaid(t, "a statement for another database", err, apierror.BadRequest, `the database "other"`)
 	s.mustRun(t, look, `["other",1]`)
 	if err := s.rollback(); err != nil {
 		t.Error(err)
@@ -121,7 +121,7 @@ func txTenants(t *testing.T, c *apitest.Cluster, key string) {
 	theirs.mustCommit(t)
 	for _, s := range open[1:] {
 		_, err := s.commit()
-		wantCode(t, "fifteen that lose to the first", err, refusal.Conflict)
+		wantCode(t, "fifteen that lose to the first", err, apierror.Conflict)
 	}
 	for each, want := range map[string]string{key: "[1,1]", other: "[2,1]"} {
 		if got := must(t, c.Nodes[2], each, "MATCH (x:Thing) RETURN count(x) AS c, sum(x.n) AS s").text(); got != want {
@@ -139,16 +139,16 @@ func txDropped(t *testing.T, c *apitest.Cluster, key string) {
 		t.Fatal(err)
 	}
 	_, err := one.commit()
-	wantCode(t, "a commit into a database that is gone", err, refusal.NotFound)
+	wantCode(t, "a commit into a database that is gone", err, apierror.NotFound)
 	_, err = one.commit()
-	wantCode(t, "the same again", err, refusal.NotFound)
+	wantCode(t, "the same again", err, apierror.NotFound)
 	_, err = two.run("RETURN 1 AS x")
-	wantCode(t, "a statement in a database that is gone", err, refusal.NotFound)
+	wantCode(t, "a statement in a database that is gone", err, apierror.NotFound)
 	database(t, c, key, "passing")
 	_, err = two.run("MATCH (o:Old) RETURN count(o) AS n")
-	wantSaid(t, "a statement where another database has the name", err, refusal.NotFound, "was deleted")
+	wantSaid(t, "a statement where another database has the name", err, apierror.NotFound, "was deleted")
 	_, err = two.commit()
-	wantCode(t, "a commit where another database has the name", err, refusal.NotFound)
+	wantCode(t, "a commit where another database has the name", err, apierror.NotFound)
 	got, err := ask(c.Leader(t), key, statement.Request{Query: "MATCH (n) RETURN count(n) AS n", Database: "passing"})
 	if err != nil || got.text() != "[0]" {
 		t.Errorf("the new database: got %v and error %v, want it empty", got, err)
@@ -160,9 +160,9 @@ func txIdle(t *testing.T, c *apitest.Cluster, key string) {
 	<-time.After(100 * time.Millisecond)
 	const words = "was idle for longer than 20ms and was rolled back"
 	_, err := s.run("RETURN 1 AS x")
-	wantSaid(t, "a statement", err, refusal.Conflict, words)
+	wantSaid(t, "a statement", err, apierror.Conflict, words)
 	_, err = s.commit()
-	wantSaid(t, "a commit", err, refusal.Conflict, words)
+	wantSaid(t, "a commit", err, apierror.Conflict, words)
 	wantCode(t, "a rollback", s.rollback(), "")
 }
 
@@ -238,7 +238,7 @@ func txTransfer(t *testing.T, c *apitest.Cluster, key string) {
 		case err != nil && got != "[0]":
 			t.Errorf("round %d: the commit failed with %v, but there are %s nodes, want 0", i, err, got)
 		case err != nil:
-			wantSaid(t, "a commit under a transfer", err, refusal.Conflict, "leadership moved")
+			wantSaid(t, "a commit under a transfer", err, apierror.Conflict, "leadership moved")
 		}
 	}
 }
@@ -259,7 +259,7 @@ func TestTransactions_BeginWhoseAnswerIsLost(t *testing.T) {
 		}()
 		<-letter.Answered
 		s.Links.Sever(s.follower.Name, s.leader.Name)
-		wantCode(t, "a begin whose answer is lost", <-done, refusal.NoLeader)
+		wantCode(t, "a begin whose answer is lost", <-done, apierror.NoLeader)
 	})
 }
 
@@ -278,7 +278,7 @@ func txSteps(t *testing.T, c *apitest.Cluster, key string) {
 		}()
 	}
 	for range all - (most - 1) {
-		wantSaid(t, "one too many", <-answers, refusal.Overloaded, "send one at a time")
+		wantSaid(t, "one too many", <-answers, apierror.Overloaded, "send one at a time")
 	}
 	vanish()
 	for range most - 1 {

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -106,7 +106,7 @@ func (s *session) mustCommit(t *testing.T) transaction.TxCommit {
 	return done
 }
 
-func wantCode(t *testing.T, what string, err error, want refusal.Code) {
+func wantCode(t *testing.T, what string, err error, want apierror.Code) {
 	t.Helper()
 	if code(err) != want {
 		t.Errorf("%s: got %v, want %s", what, err, want)
@@ -168,7 +168,7 @@ func txStepsOnAnyNode(t *testing.T, c *apitest.Cluster, key string) {
 		}
 	}
 	_, err := s.run("RETURN 1 AS x")
-	wantCode(t, "a statement after the commit", err, refusal.NotFound)
+	wantCode(t, "a statement after the commit", err, apierror.NotFound)
 	wantCode(t, "a rollback after the commit", s.rollback(), "")
 }
 
@@ -188,9 +188,9 @@ func TestTerminate_RollsBackTheTransactionThatWasShown(t *testing.T) {
 	if got != `["Transaction terminated."]` {
 		t.Errorf("terminate: got %s", got)
 	}
-	wantCode(t, "the statement", <-ended, refusal.QueryKilled)
+	wantCode(t, "the statement", <-ended, apierror.QueryKilled)
 	_, err := s.commit()
-	wantCode(t, "the commit", err, refusal.NotFound)
+	wantCode(t, "the commit", err, apierror.NotFound)
 }
 
 func TestKill_LeavesTheTransactionOpen(t *testing.T) {
@@ -204,7 +204,7 @@ func TestKill_LeavesTheTransactionOpen(t *testing.T) {
 		ended <- err
 	}()
 	wantCode(t, "the kill", n.Service.Activity().Kill(t.Context(), c.Operator(t, n), listed(t, c, n, 1)[0].ID), "")
-	wantCode(t, "the statement", <-ended, refusal.QueryKilled)
+	wantCode(t, "the statement", <-ended, apierror.QueryKilled)
 	if done := s.mustCommit(t); done.Stats.NodesCreated != 1 {
 		t.Errorf("got commit %+v, want 1 node created", done)
 	}
@@ -230,7 +230,7 @@ func txFailedStatement(t *testing.T, c *apitest.Cluster, key string) {
 	}
 	wantCode(t, "a rollback again", s.rollback(), "")
 	_, err = s.commit()
-	wantCode(t, "a commit after a rollback", err, refusal.NotFound)
+	wantCode(t, "a commit after a rollback", err, apierror.NotFound)
 	if got := must(t, c.Nodes[0], key, "MATCH (n:Never) RETURN count(n) AS n").text(); got != "[0]" {
 		t.Errorf("after the rollback: got %s nodes, want 0", got)
 	}
@@ -238,24 +238,24 @@ func txFailedStatement(t *testing.T, c *apitest.Cluster, key string) {
 
 func txRefusals(t *testing.T, c *apitest.Cluster, key string) {
 	s := mustBegin(t, c, key, transaction.TxSpec{})
-	for query, want := range map[string]refusal.Code{
-		"DROP INDEX nothing": refusal.QuerySemantic,
-		"MATCH (n RETURN n":  refusal.QuerySyntax,
+	for query, want := range map[string]apierror.Code{
+		"DROP INDEX nothing": apierror.QuerySemantic,
+		"MATCH (n RETURN n":  apierror.QuerySyntax,
 	} {
 		_, err := s.run(query)
 		wantCode(t, query, err, want)
 	}
 	s.mustRun(t, "CREATE (:N)", "")
 	_, err := s.run("CREATE INDEX FOR (n:N) ON (n.x)")
-	wantSaid(t, "a change of the schema after one of data", err, refusal.BadRequest, "has changed data")
+	wantSaid(t, "a change of the schema after one of data", err, apierror.BadRequest, "has changed data")
 	s.mustCommit(t)
 	_, err = begin(c, key, 1, transaction.TxSpec{Database: "nowhere"})
-	wantCode(t, "a database that is not there", err, refusal.NotFound)
+	wantCode(t, "a database that is not there", err, apierror.NotFound)
 	_, err = begin(c, key, 1, transaction.TxSpec{Bookmark: "nxb_x"})
-	wantCode(t, "no bookmark", err, refusal.BookmarkInvalid)
+	wantCode(t, "no bookmark", err, apierror.BookmarkInvalid)
 	for _, id := range []string{"", "x", "nxt_AAAA", s.id + "A"} {
 		_, err := (&session{c: c, key: key, id: id}).run("RETURN 1 AS x")
-		wantCode(t, "the id "+id, err, refusal.NotFound)
+		wantCode(t, "the id "+id, err, apierror.NotFound)
 	}
 }
 
@@ -266,9 +266,9 @@ func txLostUpdate(t *testing.T, c *apitest.Cluster, key string) {
 	two.mustRun(t, "MATCH (k:Counter) SET k.n = k.n + 1 RETURN k.n AS n", "[1]")
 	one.mustCommit(t)
 	_, err := two.commit()
-	wantCode(t, "the second increment", err, refusal.Conflict)
+	wantCode(t, "the second increment", err, apierror.Conflict)
 	_, err = two.commit()
-	wantCode(t, "the second increment again", err, refusal.Conflict)
+	wantCode(t, "the second increment again", err, apierror.Conflict)
 	three := mustBegin(t, c, key, transaction.TxSpec{})
 	three.mustRun(t, "MATCH (k:Counter) SET k.n = k.n + 1 RETURN k.n AS n", "[2]")
 	must(t, c.Nodes[1], key, "MATCH (k:Counter) SET k.other = 5") // another property of the same node is no conflict
@@ -288,7 +288,7 @@ func txWriteSkew(t *testing.T, c *apitest.Cluster, key string) {
 	two.mustRun(t, "MATCH (d:Doctor {name: 'bob'}) SET d.on = false", "")
 	two.mustCommit(t)
 	_, err := one.commit()
-	wantCode(t, "the last doctor leaves", err, refusal.Conflict)
+	wantCode(t, "the last doctor leaves", err, apierror.Conflict)
 	if got := must(t, c.Nodes[1], key, count).text(); got != "[1]" {
 		t.Errorf("got %s doctors, want 1", got)
 	}
@@ -314,7 +314,7 @@ func txAbsentReads(t *testing.T, c *apitest.Cluster, key string) {
 		two.mustRun(t, make, "")
 		one.mustCommit(t)
 		_, err := two.commit()
-		wantCode(t, look, err, refusal.Conflict)
+		wantCode(t, look, err, apierror.Conflict)
 	}
 }
 
@@ -340,7 +340,7 @@ func txOnlyReads(t *testing.T, c *apitest.Cluster, key string) {
 	s := mustBegin(t, c, key, transaction.TxSpec{ReadOnly: true})
 	s.mustRun(t, "MATCH (p:Page) RETURN p.n AS n", "[1]")
 	_, err := s.run("CREATE (:Page)")
-	wantCode(t, "a write", err, refusal.BadRequest)
+	wantCode(t, "a write", err, apierror.BadRequest)
 	must(t, c.Nodes[1], key, "MATCH (p:Page) SET p.n = 2")
 	s.mustRun(t, "MATCH (p:Page) RETURN p.n AS n", "[1]")
 	done := s.mustCommit(t)
@@ -366,13 +366,13 @@ func txOtherTenant(t *testing.T, c *apitest.Cluster, key string) {
 	mine.mustRun(t, "CREATE (:Mine)", "")
 	theirs := &session{c: c, key: other, id: mine.id}
 	_, err := theirs.run("MATCH (n) RETURN n")
-	wantCode(t, "another's statement", err, refusal.NotFound)
+	wantCode(t, "another's statement", err, apierror.NotFound)
 	_, err = theirs.commit()
-	wantCode(t, "another's commit", err, refusal.NotFound)
-	wantCode(t, "another's rollback", theirs.rollback(), refusal.NotFound)
+	wantCode(t, "another's commit", err, apierror.NotFound)
+	wantCode(t, "another's rollback", theirs.rollback(), apierror.NotFound)
 	mine.mustCommit(t)
 	_, err = theirs.commit()
-	wantCode(t, "another's commit of what is committed", err, refusal.NotFound)
+	wantCode(t, "another's commit of what is committed", err, apierror.NotFound)
 }
 
 // txIDs creates entities inside and outside of transactions: ids are unique, and small transactions leave small gaps.
@@ -403,11 +403,11 @@ func txConstraints(t *testing.T, c *apitest.Cluster, key string) {
 	one, two := mustBegin(t, c, key, transaction.TxSpec{}), mustBegin(t, c, key, transaction.TxSpec{})
 	one.mustRun(t, "CREATE (:Login {mail: 'x'})", "")
 	_, err := one.run("CREATE (:Login {mail: 'x'})")
-	wantCode(t, "doubled in one transaction", err, refusal.ConstraintViolation)
+	wantCode(t, "doubled in one transaction", err, apierror.ConstraintViolation)
 	two.mustRun(t, "CREATE (:Login {mail: 'x'})", "")
 	one.mustCommit(t)
 	_, err = two.commit()
-	wantCode(t, "doubled in two", err, refusal.Conflict)
+	wantCode(t, "doubled in two", err, apierror.Conflict)
 }
 
 func txDeleted(t *testing.T, c *apitest.Cluster, key string) {
@@ -418,9 +418,9 @@ func txDeleted(t *testing.T, c *apitest.Cluster, key string) {
 	must(t, c.Nodes[1], key, "MATCH (g:Gone) DELETE g")
 	must(t, c.Nodes[1], key, "MATCH (g:Stays) CREATE (g)-[:R]->(:Other)")
 	_, err := s.commit()
-	wantCode(t, "a property of what is gone", err, refusal.Conflict)
+	wantCode(t, "a property of what is gone", err, apierror.Conflict)
 	_, err = u.commit()
-	wantCode(t, "the end of what is connected now", err, refusal.Conflict)
+	wantCode(t, "the end of what is connected now", err, apierror.Conflict)
 }
 
 func txQuota(t *testing.T, c *apitest.Cluster, key string) {
@@ -434,10 +434,10 @@ func txQuota(t *testing.T, c *apitest.Cluster, key string) {
 	s.mustRun(t, "UNWIND range(1, 3) AS i CREATE (:N)", "")
 	for range 2 {
 		_, err := s.commit()
-		wantCode(t, "a node too many", err, refusal.StorageQuotaExceeded)
+		wantCode(t, "a node too many", err, apierror.StorageQuotaExceeded)
 	}
 	_, err := s.run("RETURN 1 AS x")
-	wantCode(t, "a statement after it", err, refusal.NotFound)
+	wantCode(t, "a statement after it", err, apierror.NotFound)
 }
 
 // txForgotten: records of a tenant's older transactions are dropped at some point. Such a transaction must not be reported
@@ -455,9 +455,9 @@ func txForgotten(t *testing.T, c *apitest.Cluster, key string) {
 		}
 	}
 	_, err := forgotten.commit()
-	wantSaid(t, "a commit", err, refusal.Conflict, "nothing was applied")
+	wantSaid(t, "a commit", err, apierror.Conflict, "nothing was applied")
 	_, err = forgotten.run("RETURN 1 AS x")
-	wantSaid(t, "a statement", err, refusal.Conflict, "nothing was applied")
+	wantSaid(t, "a statement", err, apierror.Conflict, "nothing was applied")
 }
 
 // TestTransactions_LostWithTheirTerm: after a change of term an open transaction has a conflict, and a committed one is
@@ -480,12 +480,12 @@ func TestTransactions_LostWithTheirTerm(t *testing.T) {
 				t.Errorf("a repeated commit after the move: got %+v, want a replay with the same stats", again)
 			}
 			_, err := open.run("RETURN 1 AS x")
-			wantSaid(t, "a statement of a lost one", err, refusal.Conflict, "leadership moved")
+			wantSaid(t, "a statement of a lost one", err, apierror.Conflict, "leadership moved")
 			_, err = open.commit()
-			wantSaid(t, "a commit of a lost one", err, refusal.Conflict, "leadership moved")
+			wantSaid(t, "a commit of a lost one", err, apierror.Conflict, "leadership moved")
 		}
 		_, err := done.run("RETURN 1 AS x")
-		wantCode(t, "a statement of a committed one", err, refusal.NotFound)
+		wantCode(t, "a statement of a committed one", err, apierror.NotFound)
 		if got := must(t, c.Nodes[0], key, "MATCH (n) RETURN labels(n) AS l").text(); got != `[["Done"]]` {
 			t.Errorf("got labels %s, want only Done", got)
 		}
@@ -510,7 +510,7 @@ func TestTransactions_CommitWhoseAnswerIsLost(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		_, err := leader.Service.Transactions().Commit(ctx, p, s.id, time.Now().UnixMilli())
-		if code(err) != refusal.UnknownOutcome {
+		if code(err) != apierror.UnknownOutcome {
 			t.Fatalf("a commit that is not applied in time: got %v, want UNKNOWN_OUTCOME", err)
 		}
 		c.Links.Isolate(leader.Name)

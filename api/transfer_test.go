@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // A transfer of leadership does not fail requests in progress: reads are retried, and writes that had no effect are sent
@@ -33,9 +33,9 @@ func TestRequests_OutliveTransfersOfLeadership(t *testing.T) {
 			}
 			for !over.Load() {
 				_, err := ask(n, key, statement.Request{Query: text})
-				var refused *refusal.Error
+				var refused *apierror.Error
 				switch {
-				case errors.As(err, &refused) && refused.Code == refusal.UnknownOutcome && i < 6:
+				case errors.As(err, &refused) && refused.Code == apierror.UnknownOutcome && i < 6:
 					unknown.Add(1)
 				case err != nil:
 					t.Errorf("%s on %s failed: %v", text, n.Name, err)

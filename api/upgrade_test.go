@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -32,7 +32,7 @@ func TestUpgrade_TheLevelRisesWhenAllMembersKnowIt(t *testing.T) {
 			rename("before")
 			level, err := asked.Service.FinalizeUpgrade(t.Context(), operator)
 			if earlier != "" {
-				if code(err) != refusal.Conflict || !strings.Contains(err.Error(), earlier) || asked.Machine.FeatureLevel() != command.MinServedLevel {
+				if code(err) != apierror.Conflict || !strings.Contains(err.Error(), earlier) || asked.Machine.FeatureLevel() != command.MinServedLevel {
 					t.Errorf("while %s runs an earlier release: got level %d and error %v, want a CONFLICT that names it", earlier, level, err)
 				}
 				continue

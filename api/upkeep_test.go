@@ -14,9 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/tenancy"
@@ -69,7 +69,7 @@ func TestDismiss_DrainsALiveMemberAndRemovesADeadOne(t *testing.T) {
 				member.Stop(t)
 			}
 			time.Sleep(15 * time.Second)
-			if _, err := leader.Service.Dismiss(t.Context(), "nobody"); !isCode(err, refusal.NotFound) {
+			if _, err := leader.Service.Dismiss(t.Context(), "nobody"); !isCode(err, apierror.NotFound) {
 				t.Errorf("an unknown member: got %v", err)
 			}
 			for _, want := range []bool{true, false} {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -72,11 +72,11 @@ func TestArguments_ReserveMemoryBeforeParsing(t *testing.T) {
 	reserved := int64(0)
 	full := func(bytes int64) error {
 		reserved = bytes
-		return refusal.New(refusal.Overloaded, "memory")
+		return apierror.New(apierror.Overloaded, "memory")
 	}
 	_, err := readArguments(json.RawMessage(`{"labels":"[[],[],[]]"}`), []field{{name: "labels", kind: names}}, full)
-	var refused *refusal.Error
-	if !errors.As(err, &refused) || refused.Code != refusal.Overloaded || reserved < 4*200 {
+	var refused *apierror.Error
+	if !errors.As(err, &refused) || refused.Code != apierror.Overloaded || reserved < 4*200 {
 		t.Errorf("reserved %d bytes, then %v, want at least %d and OVERLOADED", reserved, err, 4*200)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
@@ -294,12 +294,12 @@ func (d *Door) readArguments(c caller, t *tool, raw json.RawMessage) (a argument
 
 // run runs a tool. invalid is the error of reading its arguments, if any.
 func (d *Door) run(ctx context.Context, c caller, t *tool, a arguments, invalid error) *mcp.CallToolResult {
-	var refused *refusal.Error
+	var refused *apierror.Error
 	switch {
 	case errors.As(invalid, &refused):
 		return c.errorResult(refused)
 	case invalid != nil:
-		return c.errorResult(refusal.New(refusal.BadRequest, "%s", invalid))
+		return c.errorResult(apierror.New(apierror.BadRequest, "%s", invalid))
 	}
 	scope, err := c.scopeOf(t, a)
 	if err := cmp.Or(err, c.checkDatabase(t, a)); err != nil {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/mcp/embedding"
@@ -30,7 +30,7 @@ func (w *work) embed(a arguments, each func(visit func(text string, embedding *v
 		}
 	})
 	if len(texts) > maxList {
-		return refusal.New(refusal.BadRequest, "the call needs %d embeddings, but at most %d are allowed: split it", len(texts), maxList)
+		return apierror.New(apierror.BadRequest, "the call needs %d embeddings, but at most %d are allowed: split it", len(texts), maxList)
 	}
 	if err := w.Load.Grow(int64(len(texts)) * 4 * maxVector); err != nil {
 		return w.service.Explain(err)
@@ -50,15 +50,15 @@ func (w *work) embed(a arguments, each func(visit func(text string, embedding *v
 }
 
 // embedderRefusal explains a failed request to an embedder. Only what can pass by itself is told as worth a retry.
-func embedderRefusal(name string, err error) *refusal.Error {
-	refused := refusal.New(refusal.NotReady, "The embedder %s failed: %s", name, err)
+func embedderRefusal(name string, err error) *apierror.Error {
+	refused := apierror.New(apierror.NotReady, "The embedder %s failed: %s", name, err)
 	switch status, answered := errors.AsType[*embedding.StatusError](err); {
 	case answered && status.Temporary():
 		refused.RetryAfterSeconds = int(math.Ceil(status.RetryAfter.Seconds()))
 	case answered && status.RejectsInput():
-		refused.Code, refused.Hint = refusal.BadRequest, "shorten the texts, or call without embedder; if all texts fail, the operator must check its model"
+		refused.Code, refused.Hint = apierror.BadRequest, "shorten the texts, or call without embedder; if all texts fail, the operator must check its model"
 	case !errors.Is(err, embedding.ErrUnreachable):
-		refused.Code, refused.Hint = refusal.Internal, "the operator must correct its settings; call without embedder meanwhile"
+		refused.Code, refused.Hint = apierror.Internal, "the operator must correct its settings; call without embedder meanwhile"
 	}
 	return refused
 }
@@ -71,7 +71,7 @@ func (d *Door) embedder(name string) (embedding.Service, error) {
 		}
 		names = append(names, s.Name)
 	}
-	return embedding.Service{}, refusal.New(refusal.BadRequest, "There is no embedder %q; the operator allows %q. Without one, words are compared", clip(name), names)
+	return embedding.Service{}, apierror.New(apierror.BadRequest, "There is no embedder %q; the operator allows %q. Without one, words are compared", clip(name), names)
 }
 
 // queryEmbedding returns the embedding of a call's query, nil for none.

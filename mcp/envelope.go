@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // The SDK decodes a message in several passes without a checkpoint, so it must not get a large one. Only the arguments of a tool may be
@@ -17,7 +17,7 @@ const maxEnvelopeBytes = 1 << 20
 // argumentsPlaceholder takes the place of arguments that were cut out.
 const argumentsPlaceholder = `{"":"cut out"}`
 
-var errLargeEnvelope = refusal.New(refusal.PayloadTooLarge, "Apart from the arguments of a tool, a message may have at most %d bytes", maxEnvelopeBytes)
+var errLargeEnvelope = apierror.New(apierror.PayloadTooLarge, "Apart from the arguments of a tool, a message may have at most %d bytes", maxEnvelopeBytes)
 
 // splitMessage returns a message for the SDK, and the arguments that were cut out of it; nil if it is small as a whole. An error of pace ends it.
 func splitMessage(body []byte, pace func() error) (envelope, arguments []byte, err error) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -26,7 +26,7 @@ type errorWriter struct {
 	load     *running.Load
 	encoding atomic.Bool
 	// withheld is set before the SDK responds, if Serve returns this error in place of that response.
-	withheld atomic.Pointer[refusal.Error]
+	withheld atomic.Pointer[apierror.Error]
 }
 
 // paceEncoding waits for a time slice that lasts until the result is sent.

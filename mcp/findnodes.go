@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -82,7 +82,7 @@ func checkSearch(a arguments) error {
 	default:
 		return nil
 	}
-	return refusal.New(refusal.BadRequest, "%s", lacks)
+	return apierror.New(apierror.BadRequest, "%s", lacks)
 }
 
 // rankedResult returns nodes and their scores.

@@ -10,7 +10,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -26,7 +26,7 @@ func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 		defer func() {
 			if thrown := recover(); thrown != nil {
 				d.logger.Error("panic in a tool", "method", method, "panic", thrown, "stack", string(debug.Stack()))
-				c.Told.Refused = refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
+				c.Told.Refused = apierror.New(apierror.Internal, "%s", apierror.InternalDetail)
 				answer, err = nil, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: "internal error"}
 			}
 		}()
@@ -43,7 +43,7 @@ func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 }
 
 // notGranted goes into the audit log. The caller is told that the item does not exist.
-var notGranted = refusal.New(refusal.FunctionNotAllowed, "not permitted, or unknown")
+var notGranted = apierror.New(apierror.FunctionNotAllowed, "not permitted, or unknown")
 
 // Kinds of items that a caller can name.
 const (
@@ -91,7 +91,7 @@ func (d *Door) refuseUnknown(c caller, request mcp.Request) error {
 	}
 	c.Told.Refused = notGranted
 	if !c.outsideScope(what, name) && api.OAuthLacksScope(c.Principal, f) { // clients ask for more only after HTTP's 403
-		refused := refusal.New(refusal.FunctionNotAllowed, "The access token lacks the permission %s", f.Name())
+		refused := apierror.New(apierror.FunctionNotAllowed, "The access token lacks the permission %s", f.Name())
 		refused.Function = f.Name()
 		c.answer.withheld.Store(refused)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/mcp/memory"
 )
 
@@ -68,7 +68,7 @@ func relationsOf(a arguments) (list []memory.Relation) {
 func checkScopeOf(a arguments, items string) error {
 	for _, item := range a.objects(items) {
 		if scope, _ := item.members.Lookup("scope"); !scope.IsNull() && a.text("scope") == "" {
-			return refusal.New(refusal.BadRequest, `"scope" is an argument of the call: put it beside %q, or into "properties" if it is one`, items)
+			return apierror.New(apierror.BadRequest, `"scope" is an argument of the call: put it beside %q, or into "properties" if it is one`, items)
 		}
 	}
 	return nil

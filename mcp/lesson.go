@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/mcp/memory"
 )
@@ -16,7 +16,7 @@ type reader struct{ err error }
 
 func (r *reader) refuse(format string, arguments ...any) {
 	if r.err == nil {
-		r.err = refusal.New(refusal.BadRequest, format, arguments...)
+		r.err = apierror.New(apierror.BadRequest, format, arguments...)
 	}
 }
 

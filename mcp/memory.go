@@ -3,8 +3,8 @@ package mcp
 import (
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/mcp/memory"
@@ -108,7 +108,7 @@ func forget(w *work, a arguments) (*result, error) {
 	w.reads = a.flag("preview")
 	if a.flag("everything") {
 		if len(s.Entities)+len(s.Facts) > 0 || s.Episode != "" || span != (memory.Span{}) {
-			return nil, refusal.New(refusal.BadRequest, "everything cannot be combined with other conditions. Nothing was changed")
+			return nil, apierror.New(apierror.BadRequest, "everything cannot be combined with other conditions. Nothing was changed")
 		}
 		return answered(w.memory(a).EraseScope(w.context, s.Limit))
 	}

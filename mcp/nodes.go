@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // entityResult returns the first cell under a name, with the query's summary, or missing if there is no row.
-func entityResult(out *queryResult, name string, missing *refusal.Error) (*result, error) {
+func entityResult(out *queryResult, name string, missing *apierror.Error) (*result, error) {
 	if slices.Contains(out.summary.Notifications, statement.RowsNotKept) {
 		return nil, idempotency.ErrResponseLost
 	}
@@ -23,7 +23,7 @@ func entityResult(out *queryResult, name string, missing *refusal.Error) (*resul
 	}
 	if len(cells) == 0 {
 		if out.truncated {
-			return nil, refusal.New(refusal.QueryLimitExceeded, "%s", moreTooLarge)
+			return nil, apierror.New(apierror.QueryLimitExceeded, "%s", moreTooLarge)
 		}
 		return nil, missing
 	}
@@ -46,8 +46,8 @@ func withSummary(out *queryResult, members map[string]any) (*result, error) {
 	return resultOf(members)
 }
 
-func nodeNotFound(id int64) *refusal.Error {
-	refused := refusal.New(refusal.NotFound, "There is no node with the id %d", id)
+func nodeNotFound(id int64) *apierror.Error {
+	refused := apierror.New(apierror.NotFound, "There is no node with the id %d", id)
 	refused.Hint = "find_nodes returns ids"
 	return refused
 }
@@ -59,7 +59,7 @@ func createNode(w *work, a arguments) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return entityResult(out, "node", refusal.New(refusal.Internal, "the created node was not returned"))
+	return entityResult(out, "node", apierror.New(apierror.Internal, "the created node was not returned"))
 }
 
 func createRelationship(w *work, a arguments) (*result, error) {
@@ -69,7 +69,7 @@ func createRelationship(w *work, a arguments) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	missing := refusal.New(refusal.NotFound, "Node %d or node %d does not exist", a.integer("from", 0), a.integer("to", 0))
+	missing := apierror.New(apierror.NotFound, "Node %d or node %d does not exist", a.integer("from", 0), a.integer("to", 0))
 	missing.Hint = "find_nodes returns ids"
 	return entityResult(out, "relationship", missing)
 }
@@ -93,7 +93,7 @@ func updateNode(w *work, a arguments) (*result, error) {
 		b.WriteString(" REMOVE n" + labelPattern(labels))
 	}
 	if !strings.Contains(b.String()[len("MATCH (n) WHERE id(n) = $id"):], " ") {
-		return nil, refusal.New(refusal.BadRequest, "nothing to change: pass set, remove, add_labels or remove_labels")
+		return nil, apierror.New(apierror.BadRequest, "nothing to change: pass set, remove, add_labels or remove_labels")
 	}
 	b.WriteString(" RETURN n")
 	out, err := w.query(a, b.String(), changes, 1)
@@ -109,7 +109,7 @@ func deleteNode(w *work, a arguments) (*result, error) {
 		verb = "DETACH DELETE"
 	}
 	out, err := w.query(a, "MATCH (n) WHERE id(n) = $id "+verb+" n", parameters("id", a.value("id")), 1)
-	if err != nil && asRefusal(err).Code == refusal.ConstraintViolation {
+	if err != nil && asRefusal(err).Code == apierror.ConstraintViolation {
 		return nil, withHint(err, "pass detach: true to delete its relationships too")
 	}
 	if err != nil {
@@ -177,7 +177,7 @@ const maxHops = 10
 
 func findPath(w *work, a arguments) (*result, error) {
 	if a.integer("from", 0) == a.integer("to", 0) {
-		return nil, refusal.New(refusal.BadRequest, "from and to must be different nodes")
+		return nil, apierror.New(apierror.BadRequest, "from and to must be different nodes")
 	}
 	side := arrows[a.text("direction")]
 	hops := fmt.Sprintf("*1..%d", a.integer("max_hops", maxHops))
@@ -192,9 +192,9 @@ func findPath(w *work, a arguments) (*result, error) {
 	case err != nil:
 		return nil, err
 	case len(cells) == 0 && out.truncated:
-		return nil, refusal.New(refusal.QueryLimitExceeded, "the path is too large to return")
+		return nil, apierror.New(apierror.QueryLimitExceeded, "the path is too large to return")
 	case len(cells) == 0:
-		missing := refusal.New(refusal.NotFound, "Node %d or node %d does not exist", a.integer("from", 0), a.integer("to", 0))
+		missing := apierror.New(apierror.NotFound, "Node %d or node %d does not exist", a.integer("from", 0), a.integer("to", 0))
 		missing.Hint = "find_nodes returns ids"
 		return nil, missing
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -46,7 +46,7 @@ func (c caller) checkDatabase(t *tool, a arguments) error {
 	}) {
 		return nil
 	}
-	return refusal.New(refusal.BadRequest, "The URL of this connection names the database %q, but the call names another one", clip(c.database))
+	return apierror.New(apierror.BadRequest, "The URL of this connection names the database %q, but the call names another one", clip(c.database))
 }
 
 // request returns the next request of a call, with the tool's function. Only the first one is charged.
@@ -126,14 +126,14 @@ func runCypher(w *work, a arguments) (*result, error) {
 func explainCypher(w *work, a arguments) (*result, error) {
 	text := a.text("query")
 	if explains(text) {
-		return nil, refusal.New(refusal.BadRequest, "send the query without EXPLAIN or PROFILE: this tool only shows its plan")
+		return nil, apierror.New(apierror.BadRequest, "send the query without EXPLAIN or PROFILE: this tool only shows its plan")
 	}
 	out, err := w.execute(a, "EXPLAIN\n"+text, a.object("parameters"), maxRows)
 	if err != nil {
 		return nil, advised(removeFirstLine(err), text)
 	}
 	if out.truncated {
-		return nil, refusal.New(refusal.QueryLimitExceeded, "the plan is too large to return: pass long lists and texts as parameters, or explain a part of the query")
+		return nil, apierror.New(apierror.QueryLimitExceeded, "the plan is too large to return: pass long lists and texts as parameters, or explain a part of the query")
 	}
 	lines, err := out.first()
 	if err != nil {
@@ -158,7 +158,7 @@ func explains(text string) bool {
 
 // removeFirstLine corrects the position of an error for the line that we put before the caller's query.
 func removeFirstLine(err error) error {
-	var e *refusal.Error
+	var e *apierror.Error
 	if !errors.As(err, &e) || e.Position == nil || e.Position.Line < 2 {
 		return err
 	}

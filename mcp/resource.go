@@ -10,7 +10,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -73,7 +73,7 @@ func (d *Door) runResource(ctx context.Context, f tenancy.Function, run func(*wo
 // protocolError turns an error into a JSON-RPC error.
 func protocolError(err error) error {
 	code := int64(jsonrpc.CodeInternalError)
-	if e := (*refusal.Error)(nil); errors.As(err, &e) && e.Traits().Status < 500 {
+	if e := (*apierror.Error)(nil); errors.As(err, &e) && e.Traits().Status < 500 {
 		code = jsonrpc.CodeInvalidParams
 	}
 	return &jsonrpc.Error{Code: code, Message: escapeText(errorText(err))}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -62,10 +62,10 @@ func errorResult(err error) *mcp.CallToolResult {
 const maxErrorBytes = 4 << 10
 
 // asRefusal returns an error of the service. Any other error becomes INTERNAL without details.
-func asRefusal(err error) *refusal.Error {
-	var e *refusal.Error
+func asRefusal(err error) *apierror.Error {
+	var e *apierror.Error
 	if !errors.As(err, &e) {
-		return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
+		return apierror.New(apierror.Internal, "%s", apierror.InternalDetail)
 	}
 	return e
 }

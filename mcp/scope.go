@@ -1,7 +1,7 @@
 package mcp
 
 import (
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -25,7 +25,7 @@ func connectionScope(p tenancy.Principal, named string) (string, error) {
 	}
 }
 
-var errOtherScope = refusal.New(refusal.FunctionNotAllowed, "The credential is bound to one scope of the memory: leave out scope")
+var errOtherScope = apierror.New(apierror.FunctionNotAllowed, "The credential is bound to one scope of the memory: leave out scope")
 
 // takesScope reports whether a tool belongs to the memory.
 func (t *tool) takesScope() bool { return t.function.Memory() }
@@ -46,13 +46,13 @@ func (c caller) scopeOf(t *tool, a arguments) (string, error) {
 	}
 	scope := a.text(fieldScope.name)
 	if err := CheckScope(scope); err != nil {
-		return "", refusal.New(refusal.BadRequest, "%s", err)
+		return "", apierror.New(apierror.BadRequest, "%s", err)
 	}
 	if bound := c.Principal.Binding().Scope(); bound != "" && scope != bound {
 		return "", errOtherScope
 	}
 	if c.scope != "" && scope != c.scope {
-		return "", refusal.New(refusal.BadRequest, "This connection is bound to one scope: leave out scope")
+		return "", apierror.New(apierror.BadRequest, "This connection is bound to one scope: leave out scope")
 	}
 	return scope, nil
 }

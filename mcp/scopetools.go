@@ -3,7 +3,7 @@ package mcp
 import (
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/mcp/memory"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -54,7 +54,7 @@ func limitScopes(w *work, a arguments) (*result, error) {
 	m, limits := w.memory(a), memory.Limits{}
 	if m.Scope = a.text("only"); a.has("only") {
 		if err := CheckScope(m.Scope); err != nil {
-			return nil, refusal.New(refusal.BadRequest, "%s", err)
+			return nil, apierror.New(apierror.BadRequest, "%s", err)
 		}
 	}
 	for _, f := range scopeLimitFields {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -43,7 +43,7 @@ func (b *batch) add(text string, item value.Value) {
 // query.
 func (b *batch) statement() (string, *value.Map, error) {
 	if len(b.parts) > maxGroups {
-		refused := refusal.New(refusal.BadRequest, "the call has %d different combinations of labels, keys and types, but at most %d are allowed", len(b.parts), maxGroups)
+		refused := apierror.New(apierror.BadRequest, "the call has %d different combinations of labels, keys and types, but at most %d are allowed", len(b.parts), maxGroups)
 		refused.Hint = "split it into several calls"
 		return "", nil, refused
 	}
@@ -86,7 +86,7 @@ func upsertGraph(w *work, a arguments) (*result, error) {
 		b.add(text, value.MapOf(parameters("f", value.List(from.keyValues("key")), "t", value.List(to.keyValues("key")), "p", value.MapOf(r.object("properties")))))
 	}
 	if len(b.parts) == 0 {
-		return nil, refusal.New(refusal.BadRequest, "pass nodes or relationships")
+		return nil, apierror.New(apierror.BadRequest, "pass nodes or relationships")
 	}
 	query, values, err := b.statement()
 	if err == nil {
@@ -106,11 +106,11 @@ func upsertGraph(w *work, a arguments) (*result, error) {
 func (a arguments) checkKey(name string) error {
 	key := a.object(name)
 	if key.Len() == 0 {
-		return refusal.New(refusal.BadRequest, "key needs at least one property, such as {\"id\": 7}")
+		return apierror.New(apierror.BadRequest, "key needs at least one property, such as {\"id\": 7}")
 	}
 	for i := range key.Len() {
 		if property, v := key.At(i); v.IsNull() {
-			return refusal.New(refusal.BadRequest, "key.%s must not be null", clip(property))
+			return apierror.New(apierror.BadRequest, "key.%s must not be null", clip(property))
 		}
 	}
 	return nil

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Errors of the gate. api/refusal maps them to codes.
+// Errors of the gate. api/apierror maps them to codes.
 var (
 	// ErrAuthenticationRequired means that no credential was given.
 	ErrAuthenticationRequired = errors.New("an API key is required")

@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -35,7 +35,7 @@ type Traffic struct{ BytesIn, BytesOut uint64 }
 
 // Rate admits a request under its tenant's rate, or refuses it with RATE_LIMIT_EXCEEDED. Either way it returns where the
 // tenant stands on this node. Package lifecycle calls it once per request, after checking its permission.
-// Errors are *refusal.Error.
+// Errors are *apierror.Error.
 func (g *Gate) Rate(ctx context.Context, p tenancy.Principal) (meter.QuotaStatus, error) {
 	return g.rate(ctx, p, (*meter.Tenant).Admit)
 }
@@ -110,8 +110,8 @@ func (g *Gate) spend(ctx context.Context, p tenancy.Principal, writes bool) (*Co
 }
 
 // addLimit adds the figures of the limit that refused a request, unless the error has them already.
-func addLimit(standing meter.QuotaStatus, e *refusal.Error) *refusal.Error {
-	if standing.Terms == nil || e.Code != refusal.RateLimitExceeded {
+func addLimit(standing meter.QuotaStatus, e *apierror.Error) *apierror.Error {
+	if standing.Terms == nil || e.Code != apierror.RateLimitExceeded {
 		return e
 	}
 	switch e.Quota {
@@ -159,7 +159,7 @@ func (g *Gate) count(tenant tenancy.ID, done meter.RequestCost) {
 }
 
 // ChargeWrites charges several writes for a request that was admitted at any node. It charges none if this node knows that the
-// month has too few left. Errors are *refusal.Error.
+// month has too few left. Errors are *apierror.Error.
 func (g *Gate) ChargeWrites(ctx context.Context, p tenancy.Principal, count uint64) error {
 	t, err := g.config.Meter.Tenant(p.Tenant())
 	if err == nil {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -13,14 +13,14 @@ import (
 func FindTenant(registry *fsm.Registry, id string) (*tenancy.Account, error) {
 	parsed, err := tenancy.ParseID(id)
 	if err != nil {
-		return nil, refusal.New(refusal.NotFound, "There is no tenant %q", id)
+		return nil, apierror.New(apierror.NotFound, "There is no tenant %q", id)
 	}
 	account, ok := registry.Account(parsed)
 	if !ok && registry.Cells().Member() && registry.Cells().LostAt(parsed) != 0 {
-		return nil, refusal.New(refusal.NotFound, `Tenant %s is lost: "nexus doctor" says how to restore it`, id)
+		return nil, apierror.New(apierror.NotFound, `Tenant %s is lost: "nexus doctor" says how to restore it`, id)
 	}
 	if !ok || registry.CheckOwned(parsed) != nil {
-		return nil, refusal.New(refusal.NotFound, "There is no tenant %q", id)
+		return nil, apierror.New(apierror.NotFound, "There is no tenant %q", id)
 	}
 	return account, nil
 }
@@ -33,7 +33,7 @@ func FindDatabase(registry *fsm.Registry, tenant tenancy.ID, name string) (fsm.D
 	}
 	database, ok := registry.Database(tenant, canonical)
 	if !ok {
-		return fsm.Database{}, refusal.NoDatabase(canonical)
+		return fsm.Database{}, apierror.NoDatabase(canonical)
 	}
 	return database, nil
 }
@@ -49,7 +49,7 @@ func FindDatabaseFor(registry *fsm.Registry, p tenancy.Principal, name string) (
 	case err == nil:
 		return FindDatabase(registry, p.Tenant(), name)
 	case name == SystemDatabase: // whether or not the tenant has created one of that name
-		return fsm.Database{}, refusal.NoDatabase(name)
+		return fsm.Database{}, apierror.NoDatabase(name)
 	default:
 		return fsm.Database{}, err
 	}
@@ -62,6 +62,6 @@ func DatabasesFor(registry *fsm.Registry, p tenancy.Principal) []fsm.Database {
 
 // IsNotFound reports whether err is a NOT_FOUND refusal.
 func IsNotFound(err error) bool {
-	refused, ok := errors.AsType[*refusal.Error](err)
-	return ok && refused.Code == refusal.NotFound
+	refused, ok := errors.AsType[*apierror.Error](err)
+	return ok && refused.Code == apierror.NotFound
 }

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,12 +26,12 @@ type Config struct {
 	Tokens  *oauth.Verifier // nil if OAuth is off
 	// MaxStaleness is auth.max_staleness: how long a node without contact to the leader keeps authorizing (R5).
 	MaxStaleness time.Duration
-	Explainer    *refusal.Explainer
+	Explainer    *apierror.Explainer
 }
 
 // Gate admits requests. It is safe for concurrent use.
 type Gate struct {
-	*refusal.Explainer
+	*apierror.Explainer
 	config Config
 	rules  tenancy.Gate
 	// catchingUp has one element for each request in catchUp.
@@ -54,7 +54,7 @@ func New(c Config) *Gate {
 }
 
 // Authenticate identifies the credential's owner, then checks that this node's registry is recent enough, then that the
-// tenant is active: 401, 503, 403, in this order. Errors are *refusal.Error.
+// tenant is active: 401, 503, 403, in this order. Errors are *apierror.Error.
 func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, error) {
 	registry := g.config.Machine.Registry()
 	principal, err := g.rules.Authenticate(registry, credential, g.config.Node.NowMs())
@@ -159,7 +159,7 @@ func (g *Gate) staleness() tenancy.Staleness {
 	return tenancy.Staleness{Ms: int64(age / time.Millisecond), Known: known}
 }
 
-// Allow checks that the principal may use a function. Errors are *refusal.Error.
+// Allow checks that the principal may use a function. Errors are *apierror.Error.
 func (g *Gate) Allow(p tenancy.Principal, function tenancy.Function) error {
 	if err := g.Check(p, function); err != nil {
 		return g.Explain(err)
@@ -234,7 +234,7 @@ func (g *Gate) Recheck(registry *fsm.Registry, keyID string, authVersion uint64,
 	return g.rules.Admit(registry, principal, function)
 }
 
-// Registry returns the registry as a strong read sees it, if the principal may use the function. Errors are *refusal.Error.
+// Registry returns the registry as a strong read sees it, if the principal may use the function. Errors are *apierror.Error.
 func (g *Gate) Registry(ctx context.Context, p tenancy.Principal, function tenancy.Function) (*fsm.Registry, error) {
 	if err := g.Check(p, function); err != nil {
 		return nil, g.Explain(err)

@@ -3,8 +3,8 @@ package admission
 import (
 	"errors"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -41,14 +41,14 @@ func (g *Gate) authenticateToken(token string) (tenancy.Principal, error) {
 
 // refuseToken gives the reason, unlike for a key: a token cannot be guessed piece by piece, and its holder can read it.
 func refuseToken(err error) error {
-	code := refusal.InvalidToken
+	code := apierror.InvalidToken
 	switch {
 	case errors.Is(err, oauth.ErrIssuerDown):
-		return refusal.New(refusal.NotReady, "%s", refusal.Sentence(err.Error()))
+		return apierror.New(apierror.NotReady, "%s", apierror.Sentence(err.Error()))
 	case errors.Is(err, oauth.ErrNoPermission):
-		code = refusal.FunctionNotAllowed
+		code = apierror.FunctionNotAllowed
 	}
-	return refusal.New(code, "The access token is refused: %s", err).Because(err)
+	return apierror.New(code, "The access token is refused: %s", err).Because(err)
 }
 
 // tenantNamed finds the tenant for the value of a token's claim.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -53,7 +53,7 @@ const tagMoved = 0x7D
 const tagReleased = 0x7C
 
 // errTxMoved is retried by drivers.
-var errTxMoved = refusal.New(refusal.Conflict, "The tenant has moved to another cell, which ended the transaction without an effect; run it again")
+var errTxMoved = apierror.New(apierror.Conflict, "The tenant has moved to another cell, which ended the transaction without an effect; run it again")
 
 // movedError ends the session of another cell, which sends the request on.
 type movedError struct{ to tenancy.Location }

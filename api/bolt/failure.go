@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 )
 
@@ -37,10 +37,10 @@ func (f *failure) Is(target error) bool { return f == errInterrupted && target =
 // failureOf returns the failure for an error of the service or of a message.
 func failureOf(err error) *failure {
 	var known *failure
-	var refused *refusal.Error
+	var refused *apierror.Error
 	var unfit *packstream.ValueError
 	switch {
-	case errors.As(err, &known) && refusal.CodeOf(err) != refusal.UnknownOutcome: // a relay takes errInterrupted to mean that nothing happened
+	case errors.As(err, &known) && apierror.CodeOf(err) != apierror.UnknownOutcome: // a relay takes errInterrupted to mean that nothing happened
 		return known
 	case errors.As(err, &refused) && errors.Is(err, oauth.ErrExpired): // drivers then ask their token manager for a new one
 		return &failure{neostatus.CodeTokenExpired, refused.Detail}
@@ -54,9 +54,9 @@ func failureOf(err error) *failure {
 	case errors.Is(err, errTooLong):
 		return &failure{codeInvalid, "The message is larger than this server accepts before the login"}
 	case errors.Is(err, running.ErrMemory):
-		return &failure{codeBusy, refusal.Sentence(err.Error())}
+		return &failure{codeBusy, apierror.Sentence(err.Error())}
 	}
-	return &failure{codeInvalid, refusal.Sentence(err.Error())}
+	return &failure{codeInvalid, apierror.Sentence(err.Error())}
 }
 
 // expirySkew is how far ahead the clock of the node that has refused a token may be.
@@ -65,7 +65,7 @@ const expirySkew = 2 * time.Second
 // explainExpiry names the cause if the session's token has expired during a query or a transaction. Those check only the principal,
 // whose version is the token's expiry, and report an invalid key.
 func (s *session) explainExpiry(err error) error {
-	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken &&
+	if refused, ok := errors.AsType[*apierror.Error](err); ok && refused.Code == apierror.InvalidToken &&
 		oauth.IsKeyID(s.principal.KeyID()) && time.Until(time.UnixMilli(int64(s.principal.AuthVersion()))) < expirySkew {
 		return &failure{neostatus.CodeTokenExpired, "The access token is refused: " + oauth.ErrExpired.Error()}
 	}
@@ -76,7 +76,7 @@ func (s *session) explainExpiry(err error) error {
 func (f *failure) afterCommit() *failure {
 	after := &failure{f.code, strings.TrimSuffix(f.message, ".") + ". The query committed its own batches, and those changes are not rolled back"}
 	if neostatus.Retried(f.code) {
-		after.code = neostatus.CodeOf(refusal.AnswerLost)
+		after.code = neostatus.CodeOf(apierror.AnswerLost)
 	}
 	return after
 }

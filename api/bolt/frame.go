@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/messagesize"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 )
 
@@ -113,7 +113,7 @@ func (in *inbox) abortWait() {
 	}
 }
 
-var errEvicted = refusal.New(refusal.Overloaded, "memory: the tenant's requests that wait for a token hold more than its share of this node's memory")
+var errEvicted = apierror.New(apierror.Overloaded, "memory: the tenant's requests that wait for a token hold more than its share of this node's memory")
 
 // admit counts the memory for another chunk of a message.
 func (in *inbox) admit(m *message, size int) error {

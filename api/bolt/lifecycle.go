@@ -1,10 +1,10 @@
 package bolt
 
 import (
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/traceparent"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -44,15 +44,15 @@ func recordingDenials(handle func(*session, []value.Value) error) func(*session,
 }
 
 // recordedError returns an error with the code that the audit log shows for it; nil for nil.
-func recordedError(err error) *refusal.Error {
+func recordedError(err error) *apierror.Error {
 	if err == nil {
 		return nil
 	}
 	if err == errAuthExpired {
-		return &refusal.Error{Code: refusal.InvalidToken}
+		return &apierror.Error{Code: apierror.InvalidToken}
 	}
 	if refused, ok := refusedBy(err); ok {
 		return refused
 	}
-	return &refusal.Error{Code: refusal.BadRequest}
+	return &apierror.Error{Code: apierror.BadRequest}
 }

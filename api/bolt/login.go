@@ -5,12 +5,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -140,7 +140,7 @@ func (s *session) openKey() string {
 // renew checks the session's key again, since it may have been revoked or have lost functions.
 func (s *session) renew() error {
 	principal, err := s.reauthenticate()
-	if refused, ok := errors.AsType[*refusal.Error](err); ok && refused.Code == refusal.InvalidToken {
+	if refused, ok := errors.AsType[*apierror.Error](err); ok && refused.Code == apierror.InvalidToken {
 		if errors.Is(err, oauth.ErrExpired) {
 			return err
 		}

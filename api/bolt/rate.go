@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/stopping"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
@@ -39,7 +39,7 @@ func (s *session) passRate(turn ledger.TurnKind, timeout time.Duration) (time.Ti
 	if waited == nil {
 		return s.current.Started, err
 	}
-	if refused, ok := errors.AsType[*refusal.Error](context.Cause(waited)); ok { // for its memory, or because the server stops
+	if refused, ok := errors.AsType[*apierror.Error](context.Cause(waited)); ok { // for its memory, or because the server stops
 		return time.Time{}, refused
 	} else if context.Cause(waited) == stopping.Err {
 		return time.Time{}, errStopping

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -66,6 +66,6 @@ func (s *session) route(f []value.Value) error {
 
 // lacksPermission reports whether a key may run no query. A driver that gives each query its own key connects with such a one, and needs a table too.
 func lacksPermission(err error) bool {
-	refused, ok := errors.AsType[*refusal.Error](err)
-	return ok && refused.Code == refusal.FunctionNotAllowed
+	refused, ok := errors.AsType[*apierror.Error](err)
+	return ok && refused.Code == apierror.FunctionNotAllowed
 }

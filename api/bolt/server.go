@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/internal/celllink"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -106,6 +106,6 @@ func (s *Server) figures() []api.Figure {
 }
 
 // refusedBy returns the refusal within an error.
-func refusedBy(err error) (*refusal.Error, bool) {
-	return errors.AsType[*refusal.Error](err)
+func refusedBy(err error) (*apierror.Error, bool) {
+	return errors.AsType[*apierror.Error](err)
 }

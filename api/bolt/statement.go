@@ -3,9 +3,9 @@ package bolt
 import (
 	"context"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -115,7 +115,7 @@ func causeOf(ctx context.Context, err error) error {
 	if refused, ok := refusedBy(err); ok && refused.More.Batches > 0 {
 		return err
 	}
-	if err != nil && context.Cause(ctx) == errInterrupted && refusal.CodeOf(err) == refusal.QueryLimitExceeded {
+	if err != nil && context.Cause(ctx) == errInterrupted && apierror.CodeOf(err) == apierror.QueryLimitExceeded {
 		return errInterrupted
 	}
 	return err

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // While its server stops, a session refuses RUN, BEGIN and ROUTE, and answers all else. Whenever it waits for its client, it rolls
@@ -23,7 +23,7 @@ import (
 // of a lost connection, after which it cannot know whether its COMMIT or its statement has run.
 const stopLinger = 500 * time.Millisecond
 
-var errStopping = refusal.New(refusal.Draining, "%s", refusal.Sentence(stopping.Err.Error()))
+var errStopping = apierror.New(apierror.Draining, "%s", apierror.Sentence(stopping.Err.Error()))
 
 // stopper takes a session through the stop of its server.
 type stopper struct {
@@ -141,4 +141,4 @@ func (p *stopper) finishLate(tag byte) (last []byte, err error) {
 	return nil, errRelayInterrupted
 }
 
-var errRelayInterrupted = refusal.New(refusal.UnknownOutcome, "This node is stopping and has interrupted the statement, which may have had its effect")
+var errRelayInterrupted = apierror.New(apierror.UnknownOutcome, "This node is stopping and has interrupted the statement, which may have had its effect")

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -108,7 +108,7 @@ func (s *session) begin(f []value.Value) error {
 	return s.succeed(answer)
 }
 
-var errCommitAbandoned = refusal.New(refusal.UnknownOutcome, "This node stopped before it learned the outcome of the commit")
+var errCommitAbandoned = apierror.New(apierror.UnknownOutcome, "This node stopped before it learned the outcome of the commit")
 
 func (s *session) commit([]value.Value) error {
 	s.results.drop()
@@ -153,7 +153,7 @@ func (s *session) endTx() {
 	s.tx = nil
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.context), endTimeout)
 	defer cancel()
-	if err := held.Rollback(ctx); err != nil && refusal.CodeOf(err) != refusal.NotFound {
+	if err := held.Rollback(ctx); err != nil && apierror.CodeOf(err) != apierror.NotFound {
 		s.server.config.Logger.Debug("a transaction was not rolled back, and expires", "connection", s.id, "error", err)
 	}
 }

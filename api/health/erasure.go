@@ -6,8 +6,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,7 +26,7 @@ type Eraser interface {
 // WatchErasure includes this node's eraser in checks, metrics and requests.
 func (m *Monitor) WatchErasure(e Eraser) { m.eraser.Store(&e) }
 
-// Erasure tells whether all members have erased what this node knows to be deleted. Errors are *refusal.Error.
+// Erasure tells whether all members have erased what this node knows to be deleted. Errors are *apierror.Error.
 func (m *Monitor) Erasure(ctx context.Context, p tenancy.Principal) (types.Erasure, error) {
 	if err := m.config.Gate.Allow(p, tenancy.FunctionClusterRead); err != nil {
 		return types.Erasure{}, err
@@ -34,14 +34,14 @@ func (m *Monitor) Erasure(ctx context.Context, p tenancy.Principal) (types.Erasu
 	return m.askErasers(ctx, eraseCall{Applied: m.config.Machine.Applied()}), nil
 }
 
-// Erase makes all members begin to erase what was deleted up to a log index, or until now if that is 0. Errors are *refusal.Error.
+// Erase makes all members begin to erase what was deleted up to a log index, or until now if that is 0. Errors are *apierror.Error.
 func (m *Monitor) Erase(ctx context.Context, p tenancy.Principal, index uint64) (types.Erasure, error) {
 	if _, err := m.config.Gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil { // a strong read
 		return types.Erasure{}, err
 	}
 	applied := m.config.Machine.Applied()
 	if index > applied {
-		return types.Erasure{}, refusal.New(refusal.BadRequest, "index is beyond the end of the log: omit it, or use that of an earlier response")
+		return types.Erasure{}, apierror.New(apierror.BadRequest, "index is beyond the end of the log: omit it, or use that of an earlier response")
 	}
 	return m.askErasers(ctx, eraseCall{Applied: cmp.Or(index, applied), Begin: true}), nil
 }

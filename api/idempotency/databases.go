@@ -6,14 +6,14 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // ErrDatabaseGone answers the repetition of a write whose changes have gone with their database.
-var ErrDatabaseGone = &refusal.Error{
-	Code: refusal.IdempotencyMismatch, Detail: "A request with this Idempotency-Key has run, but its database has been dropped, replaced or restored since then",
+var ErrDatabaseGone = &apierror.Error{
+	Code: apierror.IdempotencyMismatch, Detail: "A request with this Idempotency-Key has run, but its database has been dropped, replaced or restored since then",
 	Hint: "check whether the database has its changes, and if not, send it with a new key",
 }
 

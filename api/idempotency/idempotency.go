@@ -19,10 +19,10 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -42,14 +42,14 @@ const (
 
 var (
 	// ErrResponseLost answers the repetition of a request whose response was not stored.
-	ErrResponseLost = &refusal.Error{
-		Code: refusal.AnswerLost, Detail: "An earlier request with this Idempotency-Key was applied exactly once, but its response was too large to store",
+	ErrResponseLost = &apierror.Error{
+		Code: apierror.AnswerLost, Detail: "An earlier request with this Idempotency-Key was applied exactly once, but its response was too large to store",
 		Hint: "read what it has changed",
 	}
 	// ErrReplayed is for frontends: it ends a request whose stored response has been sent.
 	ErrReplayed     = errors.New("the stored response was sent")
-	errStillRunning = &refusal.Error{
-		Code: refusal.UnknownOutcome, Detail: "An earlier request with this Idempotency-Key is still running, or its node has failed",
+	errStillRunning = &apierror.Error{
+		Code: apierror.UnknownOutcome, Detail: "An earlier request with this Idempotency-Key is still running, or its node has failed",
 		Hint: "send it again later. If this answer stays, check whether it took effect, and if not, send it with a new key",
 	}
 )
@@ -61,7 +61,7 @@ func CheckKey(key string) error {
 		valid = valid && c >= 0x21 && c <= 0x7e
 	}
 	if !valid {
-		return refusal.New(refusal.BadRequest, "Idempotency-Key must be 1 to %d visible ASCII characters", command.MaxIdempotencyKey)
+		return apierror.New(apierror.BadRequest, "Idempotency-Key must be 1 to %d visible ASCII characters", command.MaxIdempotencyKey)
 	}
 	return nil
 }
@@ -80,12 +80,12 @@ func Hash(parts ...[]byte) [32]byte {
 type Records struct {
 	machine   *fsm.Machine
 	leader    *leader.Leader
-	explainer *refusal.Explainer
+	explainer *apierror.Explainer
 	propose   operation.Operation[step, earlier]
 }
 
 // New returns Records, which need Register before they are used.
-func New(machine *fsm.Machine, l *leader.Leader, explainer *refusal.Explainer) *Records {
+func New(machine *fsm.Machine, l *leader.Leader, explainer *apierror.Explainer) *Records {
 	return &Records{machine: machine, leader: l, explainer: explainer}
 }
 
@@ -143,7 +143,7 @@ type Claim struct {
 
 // Claim claims a key for the request that the parts identify. If an earlier attempt has run, it returns no claim, but the response or the
 // error of that attempt. Only the API key that sent the first attempt gets its response. ctx must come from Track.
-// Errors are *refusal.Error.
+// Errors are *apierror.Error.
 func (r *Records) Claim(ctx context.Context, p tenancy.Principal, key string, parts ...[]byte) (claim *Claim, response []byte, err error) {
 	if err := CheckKey(key); err != nil {
 		return nil, nil, err
@@ -192,8 +192,8 @@ func (c *Claim) send(ctx context.Context, kind command.RequestStep, ended outcom
 	s.Step, s.Outcome = kind, ended
 	for inDoubt := kind != command.StepClaim; ; inDoubt = true {
 		found, err := c.records.propose.Do(ctx, c.principal, s)
-		code := refusal.CodeOf(err)
-		again := code == refusal.UnknownOutcome || inDoubt && code == refusal.NoLeader
+		code := apierror.CodeOf(err)
+		again := code == apierror.UnknownOutcome || inDoubt && code == apierror.NoLeader
 		if !again || !sleep.For(ctx, pollEvery) {
 			return found, err
 		}
@@ -223,15 +223,15 @@ func (c *Claim) Release(ctx context.Context) {
 }
 
 // MayHaveEffect reports whether a request that has failed with an error may have changed something.
-func MayHaveEffect(e *refusal.Error) bool {
-	return e.More.Batches > 0 || e.Code == refusal.UnknownOutcome || e.Code == refusal.AnswerLost || e.Code == refusal.Internal
+func MayHaveEffect(e *apierror.Error) bool {
+	return e.More.Batches > 0 || e.Code == apierror.UnknownOutcome || e.Code == apierror.AnswerLost || e.Code == apierror.Internal
 }
 
-func encodeRefusal(e refusal.Error) []byte {
+func encodeRefusal(e apierror.Error) []byte {
 	e.Hint = "the request does not run again under this Idempotency-Key: check what it has changed, and use a new key if it must"
 	encoded, _ := wire.Marshal(&e) // strings and integers
 	if len(encoded) > command.MaxRefusalBytes {
-		encoded, _ = wire.Marshal(&refusal.Error{Code: e.Code, Detail: fmt.Sprintf("%.300s…", e.Detail), Hint: e.Hint, More: refusal.More{Batches: e.More.Batches}})
+		encoded, _ = wire.Marshal(&apierror.Error{Code: e.Code, Detail: fmt.Sprintf("%.300s…", e.Detail), Hint: e.Hint, More: apierror.More{Batches: e.More.Batches}})
 	}
 	return encoded
 }
@@ -241,7 +241,7 @@ func (o outcome) decode(registry *fsm.Registry, tenant tenancy.ID) ([]byte, erro
 	case len(o.Response) > 0:
 		var stored storedResponse
 		if err := wire.Unmarshal(o.Response, &stored); err != nil {
-			return nil, refusal.New(refusal.Internal, "%s", refusal.InternalDetail).Because(err)
+			return nil, apierror.New(apierror.Internal, "%s", apierror.InternalDetail).Because(err)
 		}
 		if err := CheckLive(registry, tenant, stored.Databases...); err != nil {
 			return nil, err
@@ -253,9 +253,9 @@ func (o outcome) decode(registry *fsm.Registry, tenant tenancy.ID) ([]byte, erro
 	case len(o.Refusal) == 0:
 		return nil, ErrResponseLost
 	}
-	var refused refusal.Error
+	var refused apierror.Error
 	if err := wire.Unmarshal(o.Refusal, &refused); err != nil {
-		return nil, refusal.New(refusal.Internal, "%s", refusal.InternalDetail).Because(err)
+		return nil, apierror.New(apierror.Internal, "%s", apierror.InternalDetail).Because(err)
 	}
 	return nil, &refused
 }

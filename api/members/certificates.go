@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -30,7 +30,7 @@ type Certificate struct {
 }
 
 // Certificates gives each member its part of a renewal, and returns what all use then. missing names those that did not answer.
-// Errors are *refusal.Error.
+// Errors are *apierror.Error.
 func (g *Group) Certificates(ctx context.Context, p tenancy.Principal, renewal Renewal) (list []Certificate, missing []string, err error) {
 	function := tenancy.FunctionClusterRead
 	if len(renewal.Certificates) > 0 {
@@ -40,7 +40,7 @@ func (g *Group) Certificates(ctx context.Context, p tenancy.Principal, renewal R
 		return nil, nil, err
 	}
 	if g.config.Node.Self().Peer == "" {
-		return nil, nil, refusal.New(refusal.Conflict, "A standalone node has no certificates")
+		return nil, nil, apierror.New(apierror.Conflict, "A standalone node has no certificates")
 	}
 	request, err := wire.Marshal(&renewal)
 	if err != nil {
@@ -77,7 +77,7 @@ func (g *Group) renew(renewal Renewal) Certificate {
 	return own
 }
 
-// Invite holds an invitation on this node, and returns the address at which it can be claimed. Errors are *refusal.Error.
+// Invite holds an invitation on this node, and returns the address at which it can be claimed. Errors are *apierror.Error.
 func (g *Group) Invite(p tenancy.Principal, invitation peer.Invitation) (string, error) {
 	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterWrite); err != nil {
 		return "", err
@@ -87,7 +87,7 @@ func (g *Group) Invite(p tenancy.Principal, invitation peer.Invitation) (string,
 		g.config.Record(audit.Record{Function: tenancy.FunctionPeerJoin.Name(), KeyID: p.KeyID(), Outcome: audit.OK, Object: by, Rows: -1})
 	}
 	if err := g.config.Node.Invite(invitation); err != nil {
-		return "", refusal.New(refusal.Conflict, "The invitation was not accepted: %s", err)
+		return "", apierror.New(apierror.Conflict, "The invitation was not accepted: %s", err)
 	}
 	return g.config.Node.Self().Peer, nil
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/protocol"
@@ -40,17 +40,17 @@ type Drain struct {
 }
 
 // DrainMember marks a member (by id or unique name) as draining; the leader then takes it out step by step. Called again, it
-// only returns the state. Errors are *refusal.Error: CONFLICT with the numbers if it would cost the quorum.
+// only returns the state. Errors are *apierror.Error: CONFLICT with the numbers if it would cost the quorum.
 func (g *Group) DrainMember(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
 	return g.steer(ctx, p, g.drain, name)
 }
 
-// UndrainMember cancels a drain. A node that was demoted already becomes a voter again. Errors are *refusal.Error.
+// UndrainMember cancels a drain. A node that was demoted already becomes a voter again. Errors are *apierror.Error.
 func (g *Group) UndrainMember(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
 	return g.steer(ctx, p, g.undrain, name)
 }
 
-// RemoveMember removes a dead member for good. Errors are *refusal.Error: CONFLICT if the member answers, or if its removal
+// RemoveMember removes a dead member for good. Errors are *apierror.Error: CONFLICT if the member answers, or if its removal
 // would cost the quorum.
 func (g *Group) RemoveMember(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
 	return g.steer(ctx, p, g.remove, name)
@@ -64,13 +64,13 @@ func (g *Group) steer(ctx context.Context, p tenancy.Principal, what operation.O
 	return g.DrainOf(ctx, p, id)
 }
 
-// DrainOf returns the state of a member's drain, by id or unique name. Any node answers. Errors are *refusal.Error.
+// DrainOf returns the state of a member's drain, by id or unique name. Any node answers. Errors are *apierror.Error.
 func (g *Group) DrainOf(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
 	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterRead); err != nil && g.config.Gate.Allow(p, tenancy.FunctionClusterWrite) != nil {
 		return Drain{}, err
 	}
 	if g.removed() { // a removed node no longer gets any news
-		return Drain{}, refusal.New(refusal.Draining, "This node was removed from the cluster: send the request to another node")
+		return Drain{}, apierror.New(apierror.Draining, "This node was removed from the cluster: send the request to another node")
 	}
 	status := g.config.Node.Status(ctx)
 	left := status.Without(g.leaving)
@@ -176,7 +176,7 @@ func (g *Group) removeMember(ctx context.Context, _ tenancy.Principal, name stri
 	case err != nil:
 		return "", 0, err
 	case m.State == survey.StateAlive:
-		return "", 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s is still responding: drain a running node instead of removing it", m.Title()),
+		return "", 0, &apierror.Error{Code: apierror.Conflict, Detail: fmt.Sprintf("%s is still responding: drain a running node instead of removing it", m.Title()),
 			Hint: "nexus cluster drain " + m.Title() + " --wait"}
 	}
 	if err := g.checkQuorum(status, m, "Removing"); err != nil {
@@ -216,12 +216,12 @@ func (g *Group) checkQuorum(status survey.Status, m survey.Member, doing string)
 }
 
 // quorumRefusal returns the refusal, which describes what would be left without the member.
-func quorumRefusal(m survey.Member, left survey.Loss, doing string) *refusal.Error {
+func quorumRefusal(m survey.Member, left survey.Loss, doing string) *apierror.Error {
 	if left.Voters == 0 {
-		return &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s %s would leave no voter", doing, m.Title()),
+		return &apierror.Error{Code: apierror.Conflict, Detail: fmt.Sprintf("%s %s would leave no voter", doing, m.Title()),
 			Hint: "let another node join first: nexus cluster init --add"}
 	}
-	return &refusal.Error{Code: refusal.Conflict,
+	return &apierror.Error{Code: apierror.Conflict,
 		Detail: fmt.Sprintf("%s %s would lose the quorum: of the %d voters that remain %d must answer, and %d %s (%s %s not)",
 			doing, m.Title(), left.Voters, left.Majority(), left.Answering, does(left.Answering), strings.Join(left.Silent, ", "), does(len(left.Silent))),
 		Hint: fmt.Sprintf("bring %s back, or let another node join; to remove a dead node: nexus cluster remove %s", strings.Join(left.Silent, ", "), left.Silent[0])}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/raft/survey"
 )
 
@@ -34,7 +34,7 @@ func TestDrain_SaysWhatHoldsIt(t *testing.T) {
 	for says, left := range map[string]survey.Loss{
 		"would leave no voter": {}, "of the 4 voters that remain 3 must answer, and 2 do (n3, n4 do not)": {Voters: 4, Answering: 2, Silent: []string{"n3", "n4"}},
 	} {
-		if got := quorumRefusal(m, left, "Draining"); got.Code != refusal.Conflict || !strings.Contains(got.Detail, says) || got.Hint == "" {
+		if got := quorumRefusal(m, left, "Draining"); got.Code != apierror.Conflict || !strings.Contains(got.Detail, says) || got.Hint == "" {
 			t.Errorf("got %+v (hint %q), want a CONFLICT with a hint that contains %q", got, got.Hint, says)
 		}
 	}
@@ -43,8 +43,8 @@ func TestDrain_SaysWhatHoldsIt(t *testing.T) {
 // TestMembers_RefusesAnAmbiguousName: several nodes may have the same name, but ids are unique.
 func TestMembers_RefusesAnAmbiguousName(t *testing.T) {
 	status := survey.Status{Members: []survey.Member{{ID: "a", Name: "n1"}, {ID: "b", Name: "n1"}}}
-	var refused *refusal.Error
-	if _, err := findMember(status, "n1"); !errors.As(err, &refused) || refused.Code != refusal.Conflict || !strings.Contains(refused.Detail, "node's id") {
+	var refused *apierror.Error
+	if _, err := findMember(status, "n1"); !errors.As(err, &refused) || refused.Code != apierror.Conflict || !strings.Contains(refused.Detail, "node's id") {
 		t.Errorf("by a name that two nodes have: got %v, want a CONFLICT that recommends the id", err)
 	}
 	if m, err := findMember(status, "b"); err != nil || m.ID != "b" {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/raft/protocol"
 	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
@@ -34,7 +34,7 @@ func (g *Group) transferLeadership(ctx context.Context, _ tenancy.Principal, to 
 	case err != nil:
 		return struct{}{}, 0, err
 	case g.leaving(m.ID):
-		return struct{}{}, 0, refusal.New(refusal.Conflict, "%s is being drained and cannot lead", m.Title())
+		return struct{}{}, 0, apierror.New(apierror.Conflict, "%s is being drained and cannot lead", m.Title())
 	}
 	return struct{}{}, g.config.Machine.Applied(), g.transferTo(ctx, m.ID)
 }
@@ -45,9 +45,9 @@ func (g *Group) transferTo(ctx context.Context, nodeID string) error {
 	case err == nil, errors.Is(err, protocol.ErrNoLeader), ctx.Err() != nil:
 		return err
 	case errors.Is(err, protocol.ErrUnknownNode):
-		return refusal.New(refusal.Conflict, "Leadership can move only to another voter that is not being drained")
+		return apierror.New(apierror.Conflict, "Leadership can move only to another voter that is not being drained")
 	default:
-		return refusal.New(refusal.NotReady, "%s", refusal.Sentence(err.Error()))
+		return apierror.New(apierror.NotReady, "%s", apierror.Sentence(err.Error()))
 	}
 }
 
@@ -64,11 +64,11 @@ func findMember(status survey.Status, name string) (survey.Member, error) {
 	}
 	switch len(found) {
 	case 0:
-		return survey.Member{}, refusal.New(refusal.NotFound, "There is no member %q", name)
+		return survey.Member{}, apierror.New(apierror.NotFound, "There is no member %q", name)
 	case 1:
 		return found[0], nil
 	}
-	return survey.Member{}, refusal.New(refusal.Conflict, "%d members are named %q: use the node's id", len(found), name)
+	return survey.Member{}, apierror.New(apierror.Conflict, "%d members are named %q: use the node's id", len(found), name)
 }
 
 // Readiness reports whether this node should get traffic.

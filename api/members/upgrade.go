@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/survey"
@@ -35,7 +35,7 @@ func (g *Group) FeaturesOf(status survey.Status) Features {
 }
 
 // FinalizeUpgrade raises the feature level to what all members support. After that, no earlier release can join or return.
-// Errors are *refusal.Error: CONFLICT if a member does not answer or runs an earlier release.
+// Errors are *apierror.Error: CONFLICT if a member does not answer or runs an earlier release.
 func (g *Group) FinalizeUpgrade(ctx context.Context, p tenancy.Principal) (level uint32, err error) {
 	return g.upgrade.Do(ctx, p, struct{}{})
 }
@@ -46,14 +46,14 @@ func (g *Group) raiseLevel(ctx context.Context, _ tenancy.Principal, _ struct{})
 	oldest := oldestMember(g.config.Node.Status(ctx).Members)
 	switch {
 	case oldest.Level == 0:
-		return 0, 0, &refusal.Error{Code: refusal.Conflict, Detail: oldest.Title() + " does not answer. It may run an earlier release, which could not start after the upgrade",
+		return 0, 0, &apierror.Error{Code: apierror.Conflict, Detail: oldest.Title() + " does not answer. It may run an earlier release, which could not start after the upgrade",
 			Hint: "start it with this release, or remove it: nexus cluster remove " + oldest.Title()}
 	case oldest.Level > now && oldest.Level >= command.MinServedLevel:
 		level := min(oldest.Level, command.FeatureLevel)
 		index, err := g.proposeLevel(ctx, level)
 		return level, index, err
 	case now < command.FeatureLevel:
-		return 0, 0, &refusal.Error{Code: refusal.Conflict, Detail: fmt.Sprintf("%s runs release %s, which supports only feature level %d", oldest.Title(), oldest.Version, oldest.Level),
+		return 0, 0, &apierror.Error{Code: apierror.Conflict, Detail: fmt.Sprintf("%s runs release %s, which supports only feature level %d", oldest.Title(), oldest.Version, oldest.Level),
 			Hint: "start every node with the new release first"}
 	}
 	return now, g.config.Machine.Applied(), nil

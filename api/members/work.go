@@ -3,7 +3,7 @@ package members
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -52,7 +52,7 @@ var servedWhileDraining = map[tenancy.Function]bool{
 func Steers(f tenancy.Function) bool { return servedWhileDraining[f] }
 
 // Enter counts a client's request as in progress until leave is called. A node that is being drained refuses it with
-// DRAINING; another node may accept it. Until the cluster has been raised, the error is NOT_READY. Errors are *refusal.Error.
+// DRAINING; another node may accept it. Until the cluster has been raised, the error is NOT_READY. Errors are *apierror.Error.
 func (g *Group) Enter(f tenancy.Function) (leave func(), err error) {
 	if Steers(f) {
 		return func() {}, nil
@@ -63,7 +63,7 @@ func (g *Group) Enter(f tenancy.Function) (leave func(), err error) {
 	leave = g.Begin() // before the check, so that a count of zero after the mark is final
 	if g.Draining() {
 		leave()
-		return nil, refusal.New(refusal.Draining, "This node is being drained: send the request to another node")
+		return nil, apierror.New(apierror.Draining, "This node is being drained: send the request to another node")
 	}
 	return leave, nil
 }

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
@@ -69,7 +69,7 @@ func (r *Request) Extension() any { return &r.audit }
 type Result struct {
 	Index   uint64
 	Body    []byte
-	Refusal *refusal.Error
+	Refusal *apierror.Error
 
 	audit resultAudit
 }
@@ -113,7 +113,7 @@ func Add[In, Out any](t *Table, name string, f tenancy.Function, run func(ctx co
 	return Operation[In, Out]{t, name}
 }
 
-// Do runs the operation on the leader, and returns once this node's machine has applied it. Errors are *refusal.Error.
+// Do runs the operation on the leader, and returns once this node's machine has applied it. Errors are *apierror.Error.
 func (o Operation[In, Out]) Do(ctx context.Context, p tenancy.Principal, in In) (Out, error) {
 	var out Out
 	err := o.table.do(ctx, p, o.name, &in, &out)
@@ -206,7 +206,7 @@ func (t *Table) ask(ctx context.Context, node string, request *Request) (Result,
 	t.config.Leader.Changes().Add(attribution.Of(ctx), result.audit.Changes)
 	switch {
 	case errors.Is(err, peer.ErrTooLarge):
-		return Result{}, refusal.New(refusal.PayloadTooLarge, "%s", refusal.Sentence(peer.TextOf(err)))
+		return Result{}, apierror.New(apierror.PayloadTooLarge, "%s", apierror.Sentence(peer.TextOf(err)))
 	case errors.Is(err, leader.ErrNotTaken):
 		return Result{}, err
 	case err != nil:

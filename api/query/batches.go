@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -99,12 +99,12 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 }
 
 // batchCodes are the codes of errors that affect only one batch, so that the next one may still be written.
-var batchCodes = []refusal.Code{
-	refusal.QuerySyntax, refusal.QuerySemantic, refusal.QueryType, refusal.ConstraintViolation, refusal.AlreadyExists, refusal.StorageQuotaExceeded,
+var batchCodes = []apierror.Code{
+	apierror.QuerySyntax, apierror.QuerySemantic, apierror.QueryType, apierror.ConstraintViolation, apierror.AlreadyExists, apierror.StorageQuotaExceeded,
 }
 
 func (b *batches) failed(err error) error {
-	if !slices.Contains(batchCodes, refusal.CodeOf(err)) {
+	if !slices.Contains(batchCodes, apierror.CodeOf(err)) {
 		return err
 	}
 	return &cypher.BatchError{Cause: err, Message: b.engine.Explain(err).Detail}

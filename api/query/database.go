@@ -6,16 +6,16 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// HasDatabase returns an error if the principal's tenant has no such database. Errors are *refusal.Error.
+// HasDatabase returns an error if the principal's tenant has no such database. Errors are *apierror.Error.
 func (e *Engine) HasDatabase(ctx context.Context, p tenancy.Principal, name string) error {
 	err := e.preparer.CheckAnyQuery(p)
 	if err == nil {
@@ -27,8 +27,8 @@ func (e *Engine) HasDatabase(ctx context.Context, p tenancy.Principal, name stri
 	return nil
 }
 
-var errResentReplacement = &refusal.Error{
-	Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE is refused from the npm SDK's HTTP mode: it repeats requests, and a repetition would erase newer writes",
+var errResentReplacement = &apierror.Error{
+	Code: apierror.BadRequest, Detail: "CREATE OR REPLACE DATABASE is refused from the npm SDK's HTTP mode: it repeats requests, and a repetition would erase newer writes",
 	Hint: `send an Idempotency-Key, use the SDK's binary mode, or POST /databases with the target's id in "replace"`,
 }
 
@@ -98,12 +98,12 @@ func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *c
 
 // changePlainly runs a command that has no source, option or idempotency key, and reports whether it has changed anything.
 func (e *Engine) changePlainly(ctx context.Context, r *statement.Run, command cypher.DatabaseCommand) (bool, error) {
-	change, harmless := e.databases.AddDatabase, refusal.AlreadyExists
+	change, harmless := e.databases.AddDatabase, apierror.AlreadyExists
 	if command.Drop {
-		change, harmless = e.databases.DropDatabase, refusal.NotFound
+		change, harmless = e.databases.DropDatabase, apierror.NotFound
 	}
 	err := change(ctx, r.Input.Principal, command.Name, r.Input.Charge)
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if command.Lenient && errors.As(err, &refused) && refused.Code == harmless {
 		return false, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/databases"
@@ -24,7 +25,6 @@ import (
 	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -50,7 +50,7 @@ type Config struct {
 	ClusterID string
 	// MaxStaleness is auth.max_staleness: the greatest age of a local read (R5).
 	MaxStaleness time.Duration
-	Explainer    *refusal.Explainer
+	Explainer    *apierror.Explainer
 	Databases    Databases
 	// Commands runs copies, and the database commands that have an idempotency key.
 	Commands *databases.Admin
@@ -64,7 +64,7 @@ type Config struct {
 	Stopping *stopping.Stages
 }
 
-// Databases creates and drops databases. Errors are *refusal.Error.
+// Databases creates and drops databases. Errors are *apierror.Error.
 type Databases interface {
 	AddDatabase(ctx context.Context, p tenancy.Principal, name string, charged *admission.Charge) error
 	DropDatabase(ctx context.Context, p tenancy.Principal, name string, charged *admission.Charge) error
@@ -72,7 +72,7 @@ type Databases interface {
 
 // Engine runs auto-commit queries, and gives access to transactions, transfers and running queries. It is safe for concurrent use.
 type Engine struct {
-	*refusal.Explainer
+	*apierror.Explainer
 	machine      *fsm.Machine
 	node         *raft.Node
 	leader       *leader.Leader

@@ -10,6 +10,7 @@ import (
 	"github.com/hivellm/nexus/graph/phase"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
@@ -17,7 +18,6 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
@@ -76,7 +76,7 @@ func (r *Hop) permission() (tenancy.Function, error) {
 	}
 	function, known := tenancy.LookupFunction(r.Function)
 	if !known {
-		return tenancy.Function{}, refusal.New(refusal.NotFound, "This node does not know the permission %q", r.Function)
+		return tenancy.Function{}, apierror.New(apierror.NotFound, "This node does not know the permission %q", r.Function)
 	}
 	return function, nil
 }
@@ -118,7 +118,7 @@ func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink stateme
 	case errors.As(err, &failure):
 		return statement.Summary{}, relay.RemoteError(err)
 	case errors.Is(err, peer.ErrTooLarge):
-		return statement.Summary{}, refusal.New(refusal.QueryLimitExceeded, "%s", refusal.Sentence(peer.TextOf(err)))
+		return statement.Summary{}, apierror.New(apierror.QueryLimitExceeded, "%s", apierror.Sentence(peer.TextOf(err)))
 	case ctx.Err() != nil:
 		return statement.Summary{}, context.Cause(ctx)
 	case errors.Is(err, running.ErrMemory):

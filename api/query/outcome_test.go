@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 )
 
@@ -34,8 +34,8 @@ func TestRemote_RejectsMalformedMessages(t *testing.T) {
 	if _, err := decodeSummary([]byte{0xc1}); err == nil {
 		t.Error("a malformed summary was accepted")
 	}
-	var refused *refusal.Error
-	if _, err := (&Hop{Function: "no.such"}).permission(); !errors.As(err, &refused) || refused.Code != refusal.NotFound {
+	var refused *apierror.Error
+	if _, err := (&Hop{Function: "no.such"}).permission(); !errors.As(err, &refused) || refused.Code != apierror.NotFound {
 		t.Errorf("an unknown permission: got %v, want NOT_FOUND", err)
 	}
 }

@@ -8,11 +8,11 @@ import (
 
 	"github.com/hivellm/nexus/graph/phase"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -84,7 +84,7 @@ func (e *Engine) readOnLeader(ctx context.Context, r *statement.Run, sink statem
 	}, func(string, uint64) (statement.Summary, error) {
 		served, err := e.forwardRead(ctx, r, guarded)
 		if errors.Is(err, leader.ErrNotTaken) && guarded.Started() { // it must not be repeated
-			err = refusal.New(refusal.NotReady, "The leader was lost during the response, and its projections with it: project the graph again")
+			err = apierror.New(apierror.NotReady, "The leader was lost during the response, and its projections with it: project the graph again")
 		}
 		return served, err
 	})
@@ -161,7 +161,7 @@ func (e *Engine) localStaleness(r *statement.Run) (time.Duration, error) {
 	}
 	age, known := e.node.Freshness()
 	if !known || age > most {
-		return 0, refusal.New(refusal.Stale, "This node's data may be older than %d ms", most.Milliseconds())
+		return 0, apierror.New(apierror.Stale, "This node's data may be older than %d ms", most.Milliseconds())
 	}
 	return age, nil
 }

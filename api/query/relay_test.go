@@ -6,10 +6,10 @@ import (
 	"io"
 	"testing"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -27,7 +27,7 @@ func TestGuardedSink_BlocksAnAbandonedResponse(t *testing.T) {
 // TestDecoding_RejectsMalformedMessages: a malformed response or request is an error, never an empty value.
 func TestDecoding_RejectsMalformedMessages(t *testing.T) {
 	garbage := []byte{0xc1}
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if err := relay.RemoteError(&forward.Failure{Encoded: garbage}); err == nil || errors.As(err, &refused) {
 		t.Errorf("a malformed refusal: got %v, want a decoding error", err)
 	}

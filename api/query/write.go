@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
@@ -11,7 +12,6 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -98,7 +98,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 	position := e.consistency.Bookmark(r.Input.Principal.Tenant(), result.Index)
 	if result.RowsLost && len(columns) > 0 {
 		if !result.Replayed {
-			return statement.Summary{}, resultLost(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
+			return statement.Summary{}, resultLost(r, &apierror.Applied{Stats: result.Summary.Stats, Bookmark: position})
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, statement.RowsNotKept)
 	}
@@ -111,7 +111,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		err = sink.Row(result.Rows[i])
 	}
 	if errors.Is(err, running.ErrMemory) { // that error is retryable, but the write must not be repeated
-		return statement.Summary{}, noMemoryForRows(r, &refusal.Applied{Stats: result.Summary.Stats, Bookmark: position})
+		return statement.Summary{}, noMemoryForRows(r, &apierror.Applied{Stats: result.Summary.Stats, Bookmark: position})
 	}
 	if err != nil {
 		return statement.Summary{}, err
@@ -143,9 +143,9 @@ func (e *Engine) checkReplay(r *statement.Run, result lane.Result) error {
 
 // resultLost returns the error for a write that was applied but whose rows are no longer available. applied is nil if its
 // statistics are unknown too.
-func resultLost(r *statement.Run, applied *refusal.Applied) *refusal.Error {
-	lost := &refusal.Error{
-		Code: refusal.AnswerLost, Applied: applied,
+func resultLost(r *statement.Run, applied *apierror.Applied) *apierror.Error {
+	lost := &apierror.Error{
+		Code: apierror.AnswerLost, Applied: applied,
 		Detail: "The write was applied exactly once, but its rows were lost with the node that computed them",
 		Hint:   "Query the written data instead of retrying: a retry would apply the write twice",
 	}
@@ -156,7 +156,7 @@ func resultLost(r *statement.Run, applied *refusal.Applied) *refusal.Error {
 }
 
 // noMemoryForRows is resultLost for rows that this node cannot hold.
-func noMemoryForRows(r *statement.Run, applied *refusal.Applied) *refusal.Error {
+func noMemoryForRows(r *statement.Run, applied *apierror.Applied) *apierror.Error {
 	lost := resultLost(r, applied)
 	lost.Detail = "The write was applied exactly once, but this node does not have enough memory to return its rows"
 	return lost

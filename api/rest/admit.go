@@ -14,10 +14,10 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/internal/traceparent"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/running"
@@ -143,8 +143,8 @@ func (s *Server) credential(c echo.Context) string {
 
 // damp delays the response to invalid credentials if there were too many.
 func (s *Server) damp(c echo.Context, credential string, err error) {
-	var refused *refusal.Error
-	if errors.As(err, &refused) && refused.Code == refusal.InvalidToken && s.damping.Failed(time.Now(), c.RealIP(), credential) {
+	var refused *apierror.Error
+	if errors.As(err, &refused) && refused.Code == apierror.InvalidToken && s.damping.Failed(time.Now(), c.RealIP(), credential) {
 		s.damping.Delay(c.Request().Context())
 	}
 }
@@ -163,7 +163,7 @@ func (s *Server) recovered(c echo.Context, thrown any) error {
 		panic(thrown)
 	}
 	s.logger.Error("panic in a handler", "request_id", lifecycleOf(c).ID, "panic", thrown, "stack", string(debug.Stack()))
-	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
+	return apierror.New(apierror.Internal, "%s", apierror.InternalDetail)
 }
 
 // serve runs a route: it checks the permission, the node's load and the tenant's rate, reads the body, refuses what the

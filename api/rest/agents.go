@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/traceparent"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -65,10 +65,10 @@ func (s *Server) cancelBeyondRate(c *call, r route) {
 func (s *Server) agents(c *call) error {
 	if c.request.Method != http.MethodPost {
 		c.response.Header().Set("Allow", http.MethodPost)
-		return refusal.New(refusal.MethodNotAllowed, "This path supports only POST; there are no server-sent streams and no sessions")
+		return apierror.New(apierror.MethodNotAllowed, "This path supports only POST; there are no server-sent streams and no sessions")
 	}
 	if s.config.Agents == nil {
-		return refusal.New(refusal.NotFound, "This node does not serve MCP")
+		return apierror.New(apierror.NotFound, "This node does not serve MCP")
 	}
 	recorded := lifecycleOf(c.echo)
 	text, err := c.text()
@@ -83,10 +83,10 @@ func (s *Server) agents(c *call) error {
 	if !report.Function.IsZero() {
 		recorded.OnPlan(report.Function)
 	}
-	if refused, ok := errors.AsType[*refusal.Error](err); ok {
+	if refused, ok := errors.AsType[*apierror.Error](err); ok {
 		return refused
 	} else if err != nil {
-		return refusal.New(refusal.BadRequest, "%s", err)
+		return apierror.New(apierror.BadRequest, "%s", err)
 	}
 	recorded.Rows, recorded.Err, recorded.Database = report.Rows, report.Refused, report.Database
 	return nil

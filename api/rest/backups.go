@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // mediaBinary is the media type of backups and of the records in them.
@@ -37,7 +37,7 @@ func (r binaryResponse) Write(data []byte) (int, error) {
 	_ = http.NewResponseController(r.response).SetWriteDeadline(time.Now().Add(writeTimeout)) // a recorder of a test has no deadlines
 	n, err := r.response.Write(data)
 	if err != nil {
-		return n, refusal.New(refusal.BadRequest, "The client did not read the response")
+		return n, apierror.New(apierror.BadRequest, "The client did not read the response")
 	}
 	return n, nil
 }

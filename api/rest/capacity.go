@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -23,7 +23,7 @@ const (
 	maxUnverified = 32
 )
 
-var errConnectionClosed = refusal.New(refusal.Overloaded, "connections: this node has closed the connection, because it has too many")
+var errConnectionClosed = apierror.New(apierror.Overloaded, "connections: this node has closed the connection, because it has too many")
 
 // accepted notes a new connection. Tenants' requests never occupy all connections, so there is always one that can make way.
 func (s *Server) accepted(ctx context.Context, conn net.Conn) context.Context {
@@ -45,7 +45,7 @@ func (s slots) take() error {
 	case s <- struct{}{}:
 		return nil
 	default:
-		return refusal.New(refusal.Overloaded, "requests: this node is already serving %d", cap(s))
+		return apierror.New(apierror.Overloaded, "requests: this node is already serving %d", cap(s))
 	}
 }
 
@@ -57,7 +57,7 @@ func (s *Server) takeSlot(p tenancy.Principal) error {
 		return s.operatorsInFlight.take()
 	}
 	if !s.tenantsInFlight.Take(p.Tenant(), 1) {
-		return refusal.New(refusal.Overloaded, "requests: the tenant has used up its share of those that this node serves at once")
+		return apierror.New(apierror.Overloaded, "requests: the tenant has used up its share of those that this node serves at once")
 	}
 	err := s.inFlight.take()
 	if err != nil {
@@ -94,9 +94,9 @@ func (w *waitingRequests) take(id tenancy.ID) (release func(), err error) {
 	}
 	switch {
 	case w.byTenant[id] >= share:
-		return nil, refusal.New(refusal.Overloaded, "waiting: %d requests of this caller already wait for changes on this node", share)
+		return nil, apierror.New(apierror.Overloaded, "waiting: %d requests of this caller already wait for changes on this node", share)
 	case w.count >= most && !id.IsZero():
-		return nil, refusal.New(refusal.Overloaded, "waiting: %d requests already wait for changes on this node", most)
+		return nil, apierror.New(apierror.Overloaded, "waiting: %d requests already wait for changes on this node", most)
 	}
 	w.count++
 	w.byTenant[id]++

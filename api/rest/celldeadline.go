@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -52,7 +52,7 @@ func (p *proxied) roundTrip(to tenancy.Location, out *http.Request) (*http.Respo
 	case context.Cause(out.Context()) != errOwnerLate:
 		return nil, p.server.cells.Lost(to, out.Method != http.MethodGet && !waits, err)
 	case connected.Load():
-		return nil, refusal.New(refusal.UnknownOutcome, "The tenant's cell has not answered within the timeout_ms of %d: the request may have had its effect", timeout.Milliseconds())
+		return nil, apierror.New(apierror.UnknownOutcome, "The tenant's cell has not answered within the timeout_ms of %d: the request may have had its effect", timeout.Milliseconds())
 	}
-	return nil, refusal.New(refusal.NotReady, "The tenant's cell was not reached within the timeout_ms of %d; the request had no effect", timeout.Milliseconds())
+	return nil, apierror.New(apierror.NotReady, "The tenant's cell was not reached within the timeout_ms of %d; the request had no effect", timeout.Milliseconds())
 }

@@ -15,9 +15,9 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/share"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -143,7 +143,7 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 	}
 	defer p.ended.Store(true)
 	if moved.Cell != 0 {
-		return tenancy.Location{}, refusal.New(refusal.NotReady, "The tenant has moved to another cell; the request had no effect and can be sent again")
+		return tenancy.Location{}, apierror.New(apierror.NotReady, "The tenant has moved to another cell; the request had no effect and can be sent again")
 	}
 	return moved, p.answer(response)
 }
@@ -157,7 +157,7 @@ func (p *proxied) count(to tenancy.Location) (release func(), err error) {
 	}
 	pool := p.server.proxiedTo(to.Cell)
 	if !pool.Take(to.Tenant, 1) {
-		return nil, refusal.New(refusal.Overloaded, "requests: the tenant has used up its share of the %d that this node forwards to its cell at once", maxProxied)
+		return nil, apierror.New(apierror.Overloaded, "requests: the tenant has used up its share of the %d that this node forwards to its cell at once", maxProxied)
 	}
 	return func() { pool.Add(to.Tenant, -1) }, nil
 }
@@ -186,7 +186,7 @@ func (p *proxied) request(to tenancy.Location) (*http.Request, error) {
 	if p.body == nil && !p.streamed {
 		p.body = make([]byte, in.ContentLength)
 		if _, err := io.ReadFull(in.Body, p.body); err != nil {
-			return nil, refusal.New(refusal.BadRequest, "The body ended before its Content-Length")
+			return nil, apierror.New(apierror.BadRequest, "The body ended before its Content-Length")
 		}
 		in.Body = io.NopCloser(bytes.NewReader(p.body)) // the request may run here after all
 	}
@@ -233,7 +233,7 @@ func (p *proxied) answer(response *http.Response) error {
 		n, err := response.Body.Read(buffer[:])
 		_ = p.control.SetWriteDeadline(time.Now().Add(proxyStepTimeout))
 		if _, writeErr := w.Write(buffer[:n]); writeErr != nil && n > 0 || err != nil && err != io.EOF {
-			return refusal.New(refusal.NotReady, "The response of another cell was cut off").Because(errors.Join(err, writeErr))
+			return apierror.New(apierror.NotReady, "The response of another cell was cut off").Because(errors.Join(err, writeErr))
 		}
 		if err == io.EOF {
 			return nil

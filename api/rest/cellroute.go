@@ -7,9 +7,9 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
@@ -124,7 +124,7 @@ func aboutNewTenant(s *Server, c *call) (cells.Name, tenancy.Location, error) {
 	if wanted := c.request.Header.Get(types.HeaderCell); request.Cell == "" {
 		request.Cell = wanted
 	} else if wanted != "" && wanted != request.Cell {
-		return cells.Name{}, tenancy.Location{}, refusal.New(refusal.BadRequest, "The field cell and the header %s differ", types.HeaderCell)
+		return cells.Name{}, tenancy.Location{}, apierror.New(apierror.BadRequest, "The field cell and the header %s differ", types.HeaderCell)
 	}
 	spec, err := tenantSpecOf(request)
 	if err != nil {

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -109,10 +109,10 @@ func (h cellHandlers) resolveTenant(c *call) error {
 	}
 	id, err := tenancy.ParseID(c.parameter("id"))
 	if err != nil {
-		return refusal.New(refusal.NotFound, "There is no tenant %.80q", c.parameter("id"))
+		return apierror.New(apierror.NotFound, "There is no tenant %.80q", c.parameter("id"))
 	}
 	if r.Action != types.ResolveDiscard {
-		return refusal.New(refusal.BadRequest, "The action must be discard")
+		return apierror.New(apierror.BadRequest, "The action must be discard")
 	}
 	if err := h.cells.Discard(c.context, c.principal, id); err != nil {
 		return err

@@ -6,20 +6,20 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 // challenge returns the WWW-Authenticate header of an error response, "" for none.
-func (s *Server) challenge(c echo.Context, refused *refusal.Error) string {
+func (s *Server) challenge(c echo.Context, refused *apierror.Error) string {
 	const bearer = `Bearer realm="nexus"`
 	settings, on := s.service.OAuth()
 	var code, query string
 	switch {
 	case refused.Traits().Status == http.StatusUnauthorized && !on:
 		return bearer
-	case refused.Code == refusal.AuthenticationRequired:
-	case refused.Code == refusal.InvalidToken:
+	case refused.Code == apierror.AuthenticationRequired:
+	case refused.Code == apierror.InvalidToken:
 		code = oauth.InvalidToken
 	case errors.Is(refused, oauth.ErrNoPermission), refused.Function != "" && oauth.IsKeyID(lifecycleOf(c).Principal.KeyID()):
 		code, settings.Scopes = oauth.InsufficientScope, oauth.ScopesFor(settings, refused.Function)

@@ -9,9 +9,9 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/query/loadcsv"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 )
 
@@ -39,7 +39,7 @@ func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher,
 	form := multipart.NewReader(&upload{call: c}, boundary)
 	first, err := form.NextPart()
 	if err != nil || first.FormName() != requestPart {
-		return body.Cypher{}, nil, refusal.New(refusal.BadRequest, "The first part of the form must have the name %q, and hold the query in JSON", requestPart)
+		return body.Cypher{}, nil, apierror.New(apierror.BadRequest, "The first part of the form must have the name %q, and hold the query in JSON", requestPart)
 	}
 	if c.body, err = c.hold(formPart{first}, limit.Bytes); err != nil {
 		return body.Cypher{}, nil, err
@@ -69,7 +69,7 @@ func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher,
 		_, disposition, _ := mime.ParseMediaType(part.Header.Get(echo.HeaderContentDisposition))
 		name := disposition["name"]
 		if scheme, _, isURL := strings.Cut(name, ":"); !isURL || scheme == "" {
-			return "", nil, refusal.New(refusal.BadRequest, "The part %.64q of the form is not named by the URL of a file. The fields of the query belong in the part %q", name, requestPart)
+			return "", nil, apierror.New(apierror.BadRequest, "The part %.64q of the form is not named by the URL of a file. The fields of the query belong in the part %q", name, requestPart)
 		}
 		return name, formPart{part}, nil
 	}, err
@@ -89,8 +89,8 @@ func (p formPart) Read(into []byte) (n int, err error) {
 }
 
 func formError(err error) error {
-	if err == nil || err == io.EOF || refusal.CodeOf(err) != "" {
+	if err == nil || err == io.EOF || apierror.CodeOf(err) != "" {
 		return err
 	}
-	return refusal.New(refusal.BadRequest, "The form is malformed or truncated")
+	return apierror.New(apierror.BadRequest, "The form is malformed or truncated")
 }

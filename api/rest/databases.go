@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/value"
@@ -50,7 +50,7 @@ func (h databaseHandlers) create(c *call) error {
 	}
 	switch key := c.idempotencyKey(); {
 	case request.CopyOf == "" && request.Replace != "":
-		return refusal.New(refusal.BadRequest, "replace needs copy_of")
+		return apierror.New(apierror.BadRequest, "replace needs copy_of")
 	case request.CopyOf != "" || key != "":
 		return h.createByStatement(c, request, key)
 	}

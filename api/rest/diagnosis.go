@@ -12,7 +12,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -23,7 +23,7 @@ const headerStale = "X-Nexus-Stale"
 // authenticate identifies the caller. A node whose keys are stale still admits an operator to the routes that only look at it.
 func (s *Server) authenticate(c echo.Context, credential string) (tenancy.Principal, error) {
 	principal, err := s.service.Authenticate(credential)
-	if err == nil || refusal.CodeOf(err) != refusal.AuthStale {
+	if err == nil || apierror.CodeOf(err) != apierror.AuthStale {
 		return principal, err
 	}
 	for _, r := range s.routes {
@@ -68,11 +68,11 @@ func (c *call) profiles() (map[string][]byte, error) {
 	}
 	seconds, err := strconv.Atoi(text)
 	if err != nil || seconds < 1 || seconds > types.MaxCPUProfileSeconds {
-		return nil, refusal.New(refusal.BadRequest, `"cpu_seconds" must be an integer from 1 to %d`, types.MaxCPUProfileSeconds)
+		return nil, apierror.New(apierror.BadRequest, `"cpu_seconds" must be an integer from 1 to %d`, types.MaxCPUProfileSeconds)
 	}
 	var cpu, mutex, block bytes.Buffer
 	if pprof.StartCPUProfile(&cpu) != nil {
-		return nil, refusal.New(refusal.Conflict, "This node is already taking a CPU profile")
+		return nil, apierror.New(apierror.Conflict, "This node is already taking a CPU profile")
 	}
 	runtime.SetMutexProfileFraction(mutexSampling)
 	runtime.SetBlockProfileRate(int(blockSampling))

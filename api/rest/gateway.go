@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -117,7 +117,7 @@ func (g *Gateway) hasCertificate(chain []*x509.Certificate) bool {
 func (s *Server) authenticateGateway(request *lifecycle.Request, header http.Header) (tenancy.Principal, error) {
 	users, keyIDs := header[hivehub.HeaderUserID], header[hivehub.HeaderAccessKeyID]
 	if len(users) != 1 || len(keyIDs) > 1 || slices.Contains(keyIDs, "") {
-		return tenancy.Principal{}, refusal.New(refusal.AuthenticationRequired, "A request of HiveHub's gateway must have one %s and at most one %s, which must not be empty",
+		return tenancy.Principal{}, apierror.New(apierror.AuthenticationRequired, "A request of HiveHub's gateway must have one %s and at most one %s, which must not be empty",
 			hivehub.HeaderUserID, hivehub.HeaderAccessKeyID)
 	}
 	keyID := header.Get(hivehub.HeaderAccessKeyID)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/hivehub"
@@ -46,7 +46,7 @@ func (s *Server) serveSigned(r route) echo.HandlerFunc {
 		_ = http.NewResponseController(c.Response()).SetReadDeadline(time.Now().Add(eventTimeout)) // as in bound
 		data, release, err := body.Read(c.Request(), hivehub.MaxEventBody, (*running.Load)(nil))
 		if s.unverified.release(); err != nil { // then the signature cannot be valid either
-			return refusal.New(refusal.InvalidToken, "The event has no valid HiveHub signature")
+			return apierror.New(apierror.InvalidToken, "The event has no valid HiveHub signature")
 		}
 		defer release()
 		if err := s.inFlight.take(); err != nil {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
@@ -86,7 +86,7 @@ func (h keyHandlers) show(c *call) error {
 			return c.answer(http.StatusOK, keyRowOf(r))
 		}
 	}
-	return refusal.New(refusal.NotFound, "There is no key with this id")
+	return apierror.New(apierror.NotFound, "There is no key with this id")
 }
 
 // create is POST /admin/keys. The default role is tenant.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -47,7 +47,7 @@ func (s *Server) finish(c echo.Context, request *lifecycle.Request, credential s
 	if request.Principal.IsZero() && request.Err != nil && request.Err.Traits().Status == http.StatusUnauthorized {
 		request.RejectCredential(credential)
 	}
-	if request.Permission.IsZero() && request.Err != nil && request.Err.Code == refusal.TenantSuspended { // it was refused before its route ran
+	if request.Permission.IsZero() && request.Err != nil && request.Err.Code == apierror.TenantSuspended { // it was refused before its route ran
 		if at := slices.IndexFunc(s.routes, func(r route) bool { return r.path == c.Path() && r.method == c.Request().Method }); at >= 0 {
 			setRoute(c, request, s.routes[at])
 		}

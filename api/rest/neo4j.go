@@ -7,7 +7,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/types"
 )
@@ -61,7 +61,7 @@ type problemWithEndpoints struct {
 }
 
 // refuseAsNeo4j sends the error of a request that was not admitted in the form that Neo4j's clients read.
-func refuseAsNeo4j(w http.ResponseWriter, refused *refusal.Error) error {
+func refuseAsNeo4j(w http.ResponseWriter, refused *apierror.Error) error {
 	status := refused.Traits().Status
 	if status == http.StatusUnauthorized { // some clients send their password only when they are asked for it
 		w.Header().Add("WWW-Authenticate", `Basic realm="nexus"`)

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -51,7 +51,7 @@ func neo4jRefusal(r rest.Route, c cell) (int, string) {
 	if r.Function() == tenancy.FunctionByPlan && strings.Contains(c.name, "function") {
 		status = map[string]int{"/db/:name/tx/commit": 200, "/db/:name/query/v2": 400}[r.Path()]
 	}
-	return status, neostatus.CodeOf(refusal.Code(c.code))
+	return status, neostatus.CodeOf(apierror.Code(c.code))
 }
 
 func statement(text string, members ...string) string {

@@ -9,20 +9,20 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/query"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
 )
 
-// refusalOf turns any error of this package into a refusal.Error. Errors of the service already are.
-func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
+// refusalOf turns any error of this package into a apierror.Error. Errors of the service already are.
+func (s *Server) refusalOf(c echo.Context, err error) *apierror.Error {
 	var (
-		refused  *refusal.Error
+		refused  *apierror.Error
 		tooLarge *body.TooLargeError
 		fault    *body.Fault
 		reading  *http.MaxBytesError
@@ -32,32 +32,32 @@ func (s *Server) refusalOf(c echo.Context, err error) *refusal.Error {
 	case errors.As(err, &refused):
 		return refused
 	case errors.As(err, &tooLarge):
-		return refusal.New(refusal.PayloadTooLarge, "%s", tooLarge.Error())
+		return apierror.New(apierror.PayloadTooLarge, "%s", tooLarge.Error())
 	case errors.As(err, &reading):
-		return refusal.New(refusal.PayloadTooLarge, "%s", reading.Error())
+		return apierror.New(apierror.PayloadTooLarge, "%s", reading.Error())
 	case errors.As(err, &fault):
-		return refusal.New(refusal.BadRequest, "%s", fault.Detail)
+		return apierror.New(apierror.BadRequest, "%s", fault.Detail)
 	case errors.Is(err, running.ErrMemory), errors.Is(err, stopping.Err):
 		return s.service.Explain(err)
 	case errors.As(err, &broken):
-		return refusal.New(refusal.BadRequest, "%s", broken.Error())
+		return apierror.New(apierror.BadRequest, "%s", broken.Error())
 	case errors.Is(err, body.ErrEncoding):
-		return refusal.New(refusal.BadRequest, "%s", err.Error())
+		return apierror.New(apierror.BadRequest, "%s", err.Error())
 	case errors.Is(err, echo.ErrNotFound):
-		return refusal.New(refusal.NotFound, "There is no such path")
+		return apierror.New(apierror.NotFound, "There is no such path")
 	case errors.Is(err, echo.ErrMethodNotAllowed):
 		methods := s.allowed(c.Path())
 		c.Response().Header().Set("Allow", methods)
-		return refusal.New(refusal.MethodNotAllowed, "This path supports only %s", methods)
+		return apierror.New(apierror.MethodNotAllowed, "This path supports only %s", methods)
 	case c.Request().Context().Err() != nil:
-		return refusal.New(refusal.BadRequest, "The client disconnected before the request was complete")
+		return apierror.New(apierror.BadRequest, "The client disconnected before the request was complete")
 	}
 	s.logger.Error("internal error", "request_id", lifecycleOf(c).ID, "error", err)
-	return refusal.New(refusal.Internal, "%s", refusal.InternalDetail)
+	return apierror.New(apierror.Internal, "%s", apierror.InternalDetail)
 }
 
 // problemOf converts an error to its JSON form.
-func problemOf(e *refusal.Error, requestID string) types.Problem {
+func problemOf(e *apierror.Error, requestID string) types.Problem {
 	traits := e.Traits()
 	p := types.Problem{
 		Type:     "urn:nexus:problem:" + strings.ReplaceAll(strings.ToLower(string(e.Code)), "_", "-"),
@@ -99,7 +99,7 @@ func (s *Server) refuse(c echo.Context, err error) {
 	}
 	refused := lifecycleOf(c).Err
 	requestID := lifecycleOf(c).ID
-	if refused.Code == refusal.Internal {
+	if refused.Code == apierror.Internal {
 		s.logger.Error("request failed with an internal error", "request_id", requestID, "error", errors.Unwrap(refused))
 	}
 	p := problemOf(refused, requestID)
@@ -121,7 +121,7 @@ func (s *Server) refuse(c echo.Context, err error) {
 	write := func() error { return writeJSON(c.Response(), p.Status, "application/problem+json", p) }
 	if isNeo4j(c) {
 		write = func() error { return refuseAsNeo4j(c.Response(), refused) }
-	} else if refused.Code == refusal.AuthenticationRequired && discoversWithoutKey(c.Request()) {
+	} else if refused.Code == apierror.AuthenticationRequired && discoversWithoutKey(c.Request()) {
 		endpoints := problemWithEndpoints{p, neo4jhttp.Discover(c.Request(), "")}
 		write = func() error { return writeJSON(c.Response(), p.Status, "application/problem+json", endpoints) }
 	}

@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
 // A write whose result is lost was applied, so its client gets the stats and a bookmark.
 func TestProblem_LostAnswer(t *testing.T) {
-	applied := &refusal.Applied{Stats: cypher.Stats{NodesCreated: 3}, Bookmark: "nxb_x"}
-	encoded, err := json.Marshal(problemOf(&refusal.Error{Code: refusal.AnswerLost, Detail: "x", Applied: applied}, "id"))
+	applied := &apierror.Applied{Stats: cypher.Stats{NodesCreated: 3}, Bookmark: "nxb_x"}
+	encoded, err := json.Marshal(problemOf(&apierror.Error{Code: apierror.AnswerLost, Detail: "x", Applied: applied}, "id"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func TestProblem_LostAnswer(t *testing.T) {
 	if strings.Contains(string(encoded), "retry_after") {
 		t.Errorf("got %s, want no retry_after_seconds", encoded)
 	}
-	if encoded, err = json.Marshal(problemOf(refusal.New(refusal.NotFound, "x"), "id")); err != nil || strings.Contains(string(encoded), "stats") {
+	if encoded, err = json.Marshal(problemOf(apierror.New(apierror.NotFound, "x"), "id")); err != nil || strings.Contains(string(encoded), "stats") {
 		t.Errorf("another error: got %s, %v, want no stats", encoded, err)
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rest/openapi"
 )
@@ -154,7 +154,7 @@ func TestReference_TheCheckCanFail(t *testing.T) {
 
 func TestReference_HasEveryErrorAndAllThatHandlersRead(t *testing.T) {
 	r := theReference(t)
-	for _, code := range refusal.Codes() {
+	for _, code := range apierror.Codes() {
 		response := r.Components.Responses[fmt.Sprint("Problem", code.Traits().Status)]
 		if !strings.Contains(response.Description, "`"+string(code)+"`") || !slices.Contains(r.Components.Schemas["Problem"].Properties["code"].Enum, any(string(code))) {
 			t.Errorf("the error %s is not described", code)

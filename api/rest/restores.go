@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/restores"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
@@ -53,7 +53,7 @@ func (c *call) auditRestore(id uint32, action string) {
 func (c *call) restoreID(action string) (restores.ID, error) {
 	set, err := strconv.ParseUint(c.parameter("restore"), 10, 32)
 	if err != nil {
-		return restores.ID{}, refusal.New(refusal.NotFound, "There is no restore %q", c.parameter("restore"))
+		return restores.ID{}, apierror.New(apierror.NotFound, "There is no restore %q", c.parameter("restore"))
 	}
 	c.auditRestore(uint32(set), action)
 	return restores.ID{Tenant: c.parameter("id"), Set: uint32(set)}, nil
@@ -105,21 +105,21 @@ func (h restoreHandlers) prepare(c *call) error {
 // completePlan checks the names of a request, and adds its scope and digests to the plan.
 func completePlan(plan *restores.Plan, request types.RestoreRequest) error {
 	if len(request.Databases) > command.MaxRestoreDatabases {
-		return refusal.New(refusal.BadRequest, "A restore may have at most %d databases", command.MaxRestoreDatabases)
+		return apierror.New(apierror.BadRequest, "A restore may have at most %d databases", command.MaxRestoreDatabases)
 	}
 	if plan.IgnoreLimits = request.IgnoreLimits; request.Database != "" {
 		plan.Only = tenancy.CanonicalDatabase(request.Database)
 		if err := tenancy.CheckDatabaseName(plan.Only); err != nil {
-			return refusal.New(refusal.BadRequest, "%s", err)
+			return apierror.New(apierror.BadRequest, "%s", err)
 		}
 	}
 	for i, d := range request.Databases {
 		if err := tenancy.CheckDatabaseName(d.Name); err != nil {
-			return refusal.New(refusal.BadRequest, "%s", err)
+			return apierror.New(apierror.BadRequest, "%s", err)
 		}
 		digest, ok := parseDigest(d.Digest)
 		if !ok {
-			return refusal.New(refusal.BadRequest, "The digest of the database %q must be 32 hexadecimal digits", d.Name)
+			return apierror.New(apierror.BadRequest, "The digest of the database %q must be 32 hexadecimal digits", d.Name)
 		}
 		plan.Databases[i].Digest = digest
 	}
@@ -172,7 +172,7 @@ func (h restoreHandlers) swap(c *call) error {
 	if request.IfDigest != "" {
 		digest, ok := parseDigest(request.IfDigest)
 		if !ok {
-			return refusal.New(refusal.BadRequest, "The field if_digest must be 32 hexadecimal digits")
+			return apierror.New(apierror.BadRequest, "The field if_digest must be 32 hexadecimal digits")
 		}
 		swap.Terms.IfDigest = &digest
 	}

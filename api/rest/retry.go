@@ -7,8 +7,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/api/wire"
 )
@@ -41,7 +41,7 @@ func (r *route) retries() retry {
 // idempotencyKey returns the client's key, "" if there is none.
 func (c *call) idempotencyKey() string { return c.request.Header.Get(headerIdempotencyKey) }
 
-var errSecret = refusal.New(refusal.BadRequest, "This route does not take an Idempotency-Key: it returns a secret, which cannot be stored for a repetition")
+var errSecret = apierror.New(apierror.BadRequest, "This route does not take an Idempotency-Key: it returns a secret, which cannot be stored for a repetition")
 
 // once calls handle, unless the request repeats one with the same Idempotency-Key.
 func (c *call) once(records *idempotency.Records, r *route, handle func() error) (err error) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
@@ -66,7 +66,7 @@ func (r *route) isForeign() bool {
 // check refuses a request with a part that its route would ignore, or could take for absent.
 func (in *inputs) check(c *call) error {
 	if i := slices.Index(c.echo.ParamValues(), ""); i >= 0 {
-		return refusal.New(refusal.BadRequest, "The %s in the path is empty", c.echo.ParamNames()[i])
+		return apierror.New(apierror.BadRequest, "The %s in the path is empty", c.echo.ParamNames()[i])
 	}
 	if err := in.checkParameters(c); err != nil {
 		return err
@@ -85,7 +85,7 @@ func (in *inputs) checkParameters(c *call) (err error) {
 		return nil
 	}
 	if c.parameters, err = url.ParseQuery(c.request.URL.RawQuery); err != nil {
-		return refusal.New(refusal.BadRequest, "The query of the URL is malformed: percent-encode its values, such as a semicolon as %%3B")
+		return apierror.New(apierror.BadRequest, "The query of the URL is malformed: percent-encode its values, such as a semicolon as %%3B")
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.parameters)) {
 		switch values := c.parameters[name]; {
@@ -94,9 +94,9 @@ func (in *inputs) checkParameters(c *call) (err error) {
 				return in.unknownParameter(name)
 			}
 		case len(values) > 1 && !slices.Contains(in.route.repeats, name):
-			return refusal.New(refusal.BadRequest, "The query parameter %q is repeated %d times", name, len(values))
+			return apierror.New(apierror.BadRequest, "The query parameter %q is repeated %d times", name, len(values))
 		case slices.Contains(values, "") && !slices.Contains(mayBeEmpty, name):
-			return refusal.New(refusal.BadRequest, "The query parameter %q is empty: give it a value, or leave it out", name)
+			return apierror.New(apierror.BadRequest, "The query parameter %q is empty: give it a value, or leave it out", name)
 		}
 	}
 	return nil
@@ -112,7 +112,7 @@ func (in *inputs) meansSomethingHere(name string) bool {
 }
 
 func (in *inputs) unknownParameter(name string) error {
-	refused := refusal.New(refusal.BadRequest, "This route has no query parameter %.64q", name)
+	refused := apierror.New(apierror.BadRequest, "This route has no query parameter %.64q", name)
 	if len(in.parameters) > 0 {
 		refused.Hint = "its query parameters are " + strings.Join(in.parameters, ", ")
 	}
@@ -123,16 +123,16 @@ func (in *inputs) checkHeaders(c *call) error {
 	header := c.request.Header
 	for _, name := range in.otherHeaders {
 		if header[name] != nil {
-			return refusal.New(refusal.BadRequest, "This route does not take the header %s", name)
+			return apierror.New(apierror.BadRequest, "This route does not take the header %s", name)
 		}
 	}
 	for _, name := range [...]string{types.HeaderCell, headerIdempotencyKey} {
 		if values := header[name]; len(values) > 1 || len(values) == 1 && values[0] == "" {
-			return refusal.New(refusal.BadRequest, "%s must be sent only once and must not be empty", name)
+			return apierror.New(apierror.BadRequest, "%s must be sent only once and must not be empty", name)
 		}
 	}
 	if header[types.HeaderCell] != nil && !c.principal.Operator() {
-		return refusal.New(refusal.BadRequest, "The header %s needs an operator's key: a tenant's request runs in the tenant's cell", types.HeaderCell)
+		return apierror.New(apierror.BadRequest, "The header %s needs an operator's key: a tenant's request runs in the tenant's cell", types.HeaderCell)
 	}
 	return nil
 }
@@ -144,7 +144,7 @@ func (c *call) query(name string) string { return c.parameters.Get(name) }
 func (c *call) boolQuery(name string) (bool, error) {
 	text := c.query(name)
 	if text != "" && text != "true" && text != "false" {
-		return false, refusal.New(refusal.BadRequest, "The query parameter %s must be true or false", name)
+		return false, apierror.New(apierror.BadRequest, "The query parameter %s must be true or false", name)
 	}
 	return text == "true", nil
 }
@@ -163,7 +163,7 @@ func (c *call) databaseWith(named string) (string, error) {
 	case named == "":
 		return inURL, nil
 	case inURL != "" && tenancy.CanonicalDatabase(inURL) != tenancy.CanonicalDatabase(named):
-		return "", refusal.New(refusal.BadRequest, "The query parameter database is %.64q, but the request also names the database %.64q", inURL, named)
+		return "", apierror.New(apierror.BadRequest, "The query parameter database is %.64q, but the request also names the database %.64q", inURL, named)
 	}
 	return named, nil
 }

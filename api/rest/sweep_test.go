@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -99,7 +99,7 @@ func TestRoutes_WithoutAMajority(t *testing.T) {
 				applied, unavailable := n.Machine.Applied(), 0
 				for _, p := range probes {
 					switch got := w.send(p); {
-					case got.Code == http.StatusServiceUnavailable || strings.Contains(got.Body.String(), string(refusal.UnknownOutcome)):
+					case got.Code == http.StatusServiceUnavailable || strings.Contains(got.Body.String(), string(apierror.UnknownOutcome)):
 						unavailable++
 					case got.Code >= 500:
 						t.Errorf("%s %s: got %d %s", p.route.Method(), p.path, got.Code, got.Body)

@@ -6,9 +6,9 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -43,7 +43,7 @@ func (h tenantHandlers) list(c *call) error {
 	case name == "":
 		accounts, more, err = h.tenants.ListAfter(c.context, c.principal, after, cmp.Or(limit, math.MaxInt))
 	case limit > 0 || !after.IsZero():
-		err = refusal.New(refusal.BadRequest, `"name" finds one tenant, and cannot be combined with "limit" or "after"`)
+		err = apierror.New(apierror.BadRequest, `"name" finds one tenant, and cannot be combined with "limit" or "after"`)
 	default:
 		accounts, err = h.tenants.ListNamed(c.context, c.principal, name)
 	}
@@ -79,7 +79,7 @@ func (c *call) tenantPage() (after tenancy.ID, limit int, err error) {
 	text := c.query("after")
 	if text != "" {
 		if after, err = tenancy.ParseID(text); err != nil {
-			return after, 0, refusal.New(refusal.BadRequest, `"after" must be the id of a tenant, such as "next" of the page before`)
+			return after, 0, apierror.New(apierror.BadRequest, `"after" must be the id of a tenant, such as "next" of the page before`)
 		}
 	}
 	limit, err = c.limit()
@@ -104,7 +104,7 @@ func settingFromWire[T any](text *string, parse func(string) (T, error)) (*T, er
 	}
 	setting, err := parse(*text)
 	if err != nil {
-		return nil, refusal.New(refusal.BadRequest, "%s", err)
+		return nil, apierror.New(apierror.BadRequest, "%s", err)
 	}
 	return &setting, nil
 }
@@ -147,7 +147,7 @@ func (h tenantHandlers) update(c *call) error {
 		return err
 	}
 	if request.Plan != nil && *request.Plan == "" { // it would stand for the plan without limits
-		return refusal.New(refusal.BadRequest, `"plan" is empty: give it a value, or leave it out`)
+		return apierror.New(apierror.BadRequest, `"plan" is empty: give it a value, or leave it out`)
 	}
 	settings, err := settingsFromWire(request.Cypher, request.Isolation)
 	if err != nil {

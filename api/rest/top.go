@@ -6,8 +6,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/top"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -52,7 +52,7 @@ func (h topHandlers) metrics(c *call) error {
 	case err != nil:
 		return err
 	case count > top.MaxBusiest:
-		return refusal.New(refusal.BadRequest, `"limit" must be an integer from 1 to %d`, top.MaxBusiest)
+		return apierror.New(apierror.BadRequest, `"limit" must be an integer from 1 to %d`, top.MaxBusiest)
 	case count == 0:
 		count = top.DefaultBusiest
 	}
@@ -76,7 +76,7 @@ func (c *call) limit() (int, error) {
 	}
 	limit, err := strconv.Atoi(text)
 	if err != nil || limit < 1 {
-		return 0, refusal.New(refusal.BadRequest, `"limit" must be an integer of at least 1`)
+		return 0, apierror.New(apierror.BadRequest, `"limit" must be an integer of at least 1`)
 	}
 	return limit, nil
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/bulk"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/transfer/export"
@@ -65,7 +65,7 @@ func parsed[T any](c *call, name string, into *T, parse func(string) (T, error))
 		return nil
 	}
 	if *into, err = parse(c.query(name)); err != nil {
-		return refusal.New(refusal.BadRequest, "The query parameter %s is invalid: %v", name, err)
+		return apierror.New(apierror.BadRequest, "The query parameter %s is invalid: %v", name, err)
 	}
 	return nil
 }
@@ -146,7 +146,7 @@ func (h transferHandlers) importStep(c *call) error {
 		return err
 	}
 	if len(one.Data) > step.MaxBytes {
-		return refusal.New(refusal.PayloadTooLarge, "A step has at most %d bytes", step.MaxBytes)
+		return apierror.New(apierror.PayloadTooLarge, "A step has at most %d bytes", step.MaxBytes)
 	}
 	receipt, err := h.transfers.ImportStep(c.context, t, one)
 	if err != nil {
@@ -184,7 +184,7 @@ func (d download) Write(p []byte) (int, error) {
 	d.call.allowDelivery()
 	n, err := d.call.response.Write(p)
 	if err != nil {
-		return n, refusal.New(refusal.BadRequest, "The client did not read the export to its end")
+		return n, apierror.New(apierror.BadRequest, "The client did not read the export to its end")
 	}
 	return n, nil
 }

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 )
@@ -53,7 +53,7 @@ func (s *Server) txStatement(c *call) error {
 		return err
 	}
 	if input.MaxStalenessMs != 0 || input.DatabaseID != "" {
-		return refusal.New(refusal.BadRequest, "A statement in a transaction does not support max_staleness_ms or database_id")
+		return apierror.New(apierror.BadRequest, "A statement in a transaction does not support max_staleness_ms or database_id")
 	}
 	request := statement.Request{
 		Principal:      c.principal,

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -74,12 +74,12 @@ func TestCodes_AreThoseOfTheSharedTypes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var shared []refusal.Code
+	var shared []apierror.Code
 	for _, found := range regexp.MustCompile(`Code = "(\w+)"`).FindAllSubmatch(source, -1) {
-		shared = append(shared, refusal.Code(found[1]))
+		shared = append(shared, apierror.Code(found[1]))
 	}
 	slices.Sort(shared)
-	if want := slices.Sorted(slices.Values(refusal.Codes())); !slices.Equal(shared, want) {
-		t.Errorf("api/types has the codes %v, want those of api/refusal, %v", shared, want)
+	if want := slices.Sorted(slices.Values(apierror.Codes())); !slices.Equal(shared, want) {
+		t.Errorf("api/types has the codes %v, want those of api/apierror, %v", shared, want)
 	}
 }

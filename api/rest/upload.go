@@ -13,7 +13,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/transfer/export"
@@ -53,13 +53,13 @@ func (u *upload) Read(p []byte) (int, error) {
 	u.waited += time.Since(began)
 	switch c.uploaded += uint64(n); {
 	case c.uploaded > maxUploadBytes:
-		return 0, refusal.New(refusal.PayloadTooLarge, "A body has at most %d GiB", maxUploadBytes>>30)
+		return 0, apierror.New(apierror.PayloadTooLarge, "A body has at most %d GiB", maxUploadBytes>>30)
 	case err == nil:
 		return n, c.load.Arrived(n)
 	case errors.Is(err, running.ErrMemory):
 		return 0, err
 	case err != io.EOF:
-		return n, refusal.New(refusal.BadRequest, "The body was truncated after %d bytes", c.uploaded)
+		return n, apierror.New(apierror.BadRequest, "The body was truncated after %d bytes", c.uploaded)
 	}
 	return n, err
 }
@@ -101,7 +101,7 @@ func (c *call) files(limit int64, options source.Given) ([]source.File, error) {
 	media, parameters, _ := mime.ParseMediaType(c.request.Header.Get(echo.HeaderContentType)) // without one the body tells
 	if media == echo.MIMEMultipartForm {
 		if !whole {
-			return nil, refusal.New(refusal.PayloadTooLarge, "A form has at most %d bytes: send one file as the body, or use nexus import", limit)
+			return nil, apierror.New(apierror.PayloadTooLarge, "A form has at most %d bytes: send one file as the body, or use nexus import", limit)
 		}
 		return c.formFiles(multipart.NewReader(bytes.NewReader(head), parameters["boundary"]))
 	}
@@ -131,7 +131,7 @@ func (c *call) formFiles(form *multipart.Reader) (files []source.File, err error
 			content, err = io.ReadAll(part)
 		}
 		if err != nil || part.FileName() == "" {
-			return nil, refusal.New(refusal.BadRequest, "Part %d of the form is not a file with a name; options are query parameters", len(files)+1)
+			return nil, apierror.New(apierror.BadRequest, "Part %d of the form is not a file with a name; options are query parameters", len(files)+1)
 		}
 		// FileName drops the directory, which may tell a table from another. It has parsed the header without an error.
 		_, parameters, _ := mime.ParseMediaType(part.Header.Get("Content-Disposition"))
@@ -141,7 +141,7 @@ func (c *call) formFiles(form *multipart.Reader) (files []source.File, err error
 		}
 		files = append(files, file)
 	}
-	return nil, refusal.New(refusal.PayloadTooLarge, "A form has at most %d files", maxFiles)
+	return nil, apierror.New(apierror.PayloadTooLarge, "A form has at most %d files", maxFiles)
 }
 
 func (c *call) heldFile(name string, content []byte) (source.File, error) {

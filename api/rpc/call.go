@@ -9,8 +9,8 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph/value"
@@ -131,7 +131,7 @@ func (c *call) admit() (err error) {
 		defer leave()
 	}
 	if c.verb.handle == nil {
-		return refusal.New(refusal.NotFound, "The command %q is not supported", c.name)
+		return apierror.New(apierror.NotFound, "The command %q is not supported", c.name)
 	}
 	if c.verb.needsKey() && !c.verb.filtered {
 		if err := c.lifecycle.Principal.CheckUnrestricted(c.name); err != nil {
@@ -145,7 +145,7 @@ func (c *call) admit() (err error) {
 		return err
 	}
 	if !c.verb.takes(c.arguments) {
-		return refusal.New(refusal.BadRequest, "The command is written as %s", c.verb.usage(c.name))
+		return apierror.New(apierror.BadRequest, "The command is written as %s", c.verb.usage(c.name))
 	}
 	return c.verb.handle(c)
 }
@@ -158,15 +158,15 @@ func (c *call) decoded() error {
 	return c.load.Pace()
 }
 
-func (c *call) refusalOf(err error) *refusal.Error {
+func (c *call) refusalOf(err error) *apierror.Error {
 	if errors.Is(err, tagged.ErrMalformed) || errors.Is(err, value.ErrJSON) {
-		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+		return apierror.New(apierror.BadRequest, "%s", apierror.Sentence(err.Error()))
 	}
 	return c.service.Explain(err)
 }
 
 // messageOf returns an error as the protocol has it: one text. It begins with the code.
-func messageOf(e *refusal.Error) string {
+func messageOf(e *apierror.Error) string {
 	message := e.Error()
 	if e.Position != nil {
 		message += fmt.Sprintf(" (line %d, column %d)", e.Position.Line, e.Position.Column)

@@ -5,9 +5,9 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -27,7 +27,7 @@ type forwarded struct {
 // forwardedAnswer is a newer location, the refusal of the key, or a response with the connection's database afterwards.
 type forwardedAnswer struct {
 	Moved          tenancy.Location
-	Code           refusal.Code
+	Code           apierror.Code
 	Detail         string
 	Frame          []byte
 	Database, Home string
@@ -48,7 +48,7 @@ func (s *Server) forward(ctx context.Context, request forwarded, mayWrite bool) 
 		return answer.Moved, err
 	})
 	if err == nil && answer.Code != "" {
-		err = &refusal.Error{Code: answer.Code, Detail: answer.Detail}
+		err = &apierror.Error{Code: answer.Code, Detail: answer.Detail}
 	}
 	return pass, answer, err
 }
@@ -121,7 +121,7 @@ func (c *call) route() cells.Pass {
 	case !pass.Elsewhere:
 		c.err = c.identify()
 	case len(answer.Frame) > uncountedBytes && c.reserve(len(answer.Frame)) != nil:
-		c.err = refusal.New(refusal.UnknownOutcome, "The tenant's cell has answered, but this node lacks the memory to pass that on. A write may have been applied")
+		c.err = apierror.New(apierror.UnknownOutcome, "The tenant's cell has answered, but this node lacks the memory to pass that on. A write may have been applied")
 	default:
 		if c.out.Bytes, c.answered = answer.Frame, true; c.verb.changesSession {
 			s.use(answer.Database, answer.Home)

@@ -5,8 +5,8 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -41,7 +41,7 @@ func (c *call) cypher() error {
 		return err
 	}
 	if rows.lost != nil {
-		return refusal.New(refusal.AnswerLost, "The write was applied, once, but its rows cannot be sent. %s", c.refusalOf(rows.lost).Detail)
+		return apierror.New(apierror.AnswerLost, "The write was applied, once, but its rows cannot be sent. %s", c.refusalOf(rows.lost).Detail)
 	}
 	c.lifecycle.Rows = int64(rows.count)
 	c.out.EndList(mark, rows.count)
@@ -103,7 +103,7 @@ func (r *result) EndRow(buffer []byte) error {
 
 func (r *result) keep(buffer []byte) error {
 	if len(buffer) > maxResultBytes {
-		return refusal.New(refusal.QueryLimitExceeded, "The result is larger than %d bytes: ask for less, or stream it over HTTP", maxResultBytes)
+		return apierror.New(apierror.QueryLimitExceeded, "The result is larger than %d bytes: ask for less, or stream it over HTTP", maxResultBytes)
 	}
 	if err := r.call.reserve(cap(buffer)); err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/describe"
@@ -29,7 +29,7 @@ func (c *call) createDatabase() error {
 func (c *call) dropDatabase() error {
 	name := c.arguments[0].Str()
 	if name == c.databaseName() && name != tenancy.DefaultDatabase {
-		return refusal.New(refusal.BadRequest, "This connection uses the database %q: switch to another one first", name)
+		return apierror.New(apierror.BadRequest, "This connection uses the database %q: switch to another one first", name)
 	}
 	return c.changed("Database deleted", c.service.DropDatabase(c.context, c.lifecycle.Principal, name, &c.charge))
 }
@@ -37,7 +37,7 @@ func (c *call) dropDatabase() error {
 func (c *call) useDatabase() error {
 	name := c.arguments[0].Str()
 	if name == "" {
-		return refusal.New(refusal.BadRequest, "The name of the database is empty")
+		return apierror.New(apierror.BadRequest, "The name of the database is empty")
 	}
 	err := c.service.CheckDatabase(c.context, c.lifecycle.Principal, name)
 	if err == nil {

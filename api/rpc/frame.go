@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/tenancy"
@@ -53,7 +53,7 @@ func (s *session) read() (*call, error) {
 	c := &call{session: s, service: s.server.config.Service, id: head.ID, name: strings.ToUpper(head.Command), size: size}
 	switch tooLarge := s.server.checkSize(s.tenant, size); {
 	case !s.loggedIn && size > socket.MaxLoginMessage:
-		c.err = refusal.New(refusal.PayloadTooLarge, "Before AUTH has succeeded, a request may have at most %d bytes", socket.MaxLoginMessage)
+		c.err = apierror.New(apierror.PayloadTooLarge, "Before AUTH has succeeded, a request may have at most %d bytes", socket.MaxLoginMessage)
 	case tooLarge != nil:
 		c.err = tooLarge
 	case s.loggedIn:

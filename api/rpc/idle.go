@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -81,5 +81,5 @@ func (s *session) mustStay() bool {
 		return false
 	}
 	_, _, err := s.server.checkKey(s.context, s.id, *credential)
-	return refusal.CodeOf(err) != refusal.InvalidToken
+	return apierror.CodeOf(err) != apierror.InvalidToken
 }

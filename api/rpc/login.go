@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -17,7 +17,7 @@ const maxCredentialBytes = oauth.MaxTokenBytes + 1
 
 func (c *call) hello() error {
 	if version, given := c.given(0); given && version.Int() != protocol {
-		return refusal.New(refusal.BadRequest, "Version %d of the protocol is not supported, only version %d", version.Int(), protocol)
+		return apierror.New(apierror.BadRequest, "Version %d of the protocol is not supported, only version %d", version.Int(), protocol)
 	}
 	return c.answer(fields{"server": value.String("nexus"), "proto": value.Int(protocol)}.value())
 }

@@ -8,9 +8,9 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -37,7 +37,7 @@ type newNode struct {
 func readNode(object value.Value) (newNode, error) {
 	n := newNode{value.List(nil), value.MapOf(nil), value.Null, value.String("error")}
 	if object.Kind() != value.KindMap {
-		return n, refusal.New(refusal.BadRequest, "The node must be a JSON object")
+		return n, apierror.New(apierror.BadRequest, "The node must be a JSON object")
 	}
 	fields := map[string]struct {
 		place *value.Value
@@ -53,11 +53,11 @@ func readNode(object value.Value) (newNode, error) {
 		name, v := object.Map().At(i)
 		switch field, known := fields[name]; {
 		case !known:
-			return n, refusal.New(refusal.BadRequest, "unknown field %.64q", name)
+			return n, apierror.New(apierror.BadRequest, "unknown field %.64q", name)
 		case v.Kind() == field.kind:
 			*field.place = v
 		case !v.IsNull():
-			return n, refusal.New(refusal.BadRequest, "%q must be %s", name, field.needs)
+			return n, apierror.New(apierror.BadRequest, "%q must be %s", name, field.needs)
 		}
 	}
 	return n, nil
@@ -68,11 +68,11 @@ type Outcome struct {
 	Message string `json:"message" doc:"The outcome in words."`
 	Error   string `json:"error,omitempty" doc:"The external id or the policy is invalid, or the id is taken. Nothing was changed."`
 	// Refused is the same error, for the audit log.
-	Refused *refusal.Error `json:"-"`
+	Refused *apierror.Error `json:"-"`
 }
 
-func failed(code refusal.Code, err error) Outcome {
-	refused := refusal.New(code, "%s", refusal.Sentence(err.Error()))
+func failed(code apierror.Code, err error) Outcome {
+	refused := apierror.New(code, "%s", apierror.Sentence(err.Error()))
 	return Outcome{Message: code.Traits().Title, Error: refused.Detail, Refused: refused}
 }
 
@@ -99,7 +99,7 @@ func CreateNode(ctx context.Context, service *api.Service, request statement.Req
 		id, err = canonicalID(n.externalID.Str())
 	}
 	if err != nil {
-		return CreatedNode{Outcome: failed(refusal.BadRequest, err)}, nil
+		return CreatedNode{Outcome: failed(apierror.BadRequest, err)}, nil
 	}
 	request.Parameters = value.NewMap([]string{"id", "labels", "properties"}, []value.Value{value.String(id), n.labels, n.properties})
 	var result cell
@@ -112,7 +112,7 @@ func CreateNode(ctx context.Context, service *api.Service, request statement.Req
 	case summary.Stats.NodesCreated > 0:
 		made.Message = "Node created"
 	case n.policy.Str() == "error":
-		made.Outcome = failed(refusal.AlreadyExists, fmt.Errorf("a node with this external id already exists: node %s", result.json))
+		made.Outcome = failed(apierror.AlreadyExists, fmt.Errorf("a node with this external id already exists: node %s", result.json))
 	case n.policy.Str() == "replace":
 		made.Message = "Node replaced"
 	default:
@@ -132,7 +132,7 @@ type FoundNode struct {
 func FindNode(ctx context.Context, service *api.Service, request statement.Request, externalID string) (FoundNode, error) {
 	id, err := canonicalID(externalID)
 	if err != nil {
-		return FoundNode{Outcome: failed(refusal.BadRequest, err)}, nil
+		return FoundNode{Outcome: failed(apierror.BadRequest, err)}, nil
 	}
 	request.Query, request.Parameters = findNode, value.NewMap([]string{"id"}, []value.Value{value.String(id)})
 	var result cell

@@ -5,8 +5,8 @@ import (
 	"net"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/damping"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/raft/tcp"
 )
 
@@ -56,7 +56,7 @@ func (c *Conn) Local() bool {
 
 // Damp delays the answer to a refused credential if there were too many invalid ones.
 func (c *Conn) Damp(d *damping.Damping, credential string, refused error) {
-	if refusal.CodeOf(refused) == refusal.InvalidToken && d.Failed(time.Now(), c.host, credential) {
+	if apierror.CodeOf(refused) == apierror.InvalidToken && d.Failed(time.Now(), c.host, credential) {
 		d.Delay(c.Context())
 	}
 }

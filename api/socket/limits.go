@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 const (
@@ -55,10 +55,10 @@ func (l Limits) withDefaults() Limits {
 }
 
 func tooManyConnections() error {
-	return refusal.New(refusal.Overloaded, "connections: the tenant has used up its share of this node's connections; close some, or use smaller pools")
+	return apierror.New(apierror.Overloaded, "connections: the tenant has used up its share of this node's connections; close some, or use smaller pools")
 }
 
 func tooMuchMemory() error {
-	return refusal.New(refusal.Overloaded,
+	return apierror.New(apierror.Overloaded,
 		"connections: the tenant's connections hold their share of this node's memory; read open results to their end, and end open transactions")
 }

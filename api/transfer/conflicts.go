@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
@@ -308,7 +308,7 @@ func (c *conflicts) report(about subject, s *suspect, format string, arguments .
 func (c *conflicts) query(advice, text string) (rows [][]value.Value, err error) {
 	c.im.config.Rest()
 	encoded, err := c.im.config.Target.Inspect(c.ctx, text)
-	if refused, ok := errors.AsType[*refusal.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {
+	if refused, ok := errors.AsType[*apierror.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {
 		return nil, fmt.Errorf("the merge cannot be compared with the database (%s): say %s", refused.Detail, advice)
 	} else if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/sheet"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/graph/value"
@@ -28,13 +28,13 @@ var kindsByName = []struct {
 }
 
 // beyondTheKey are the refusals of a look at the types that no further attempt would mend.
-var beyondTheKey = []refusal.Code{refusal.FunctionNotAllowed, refusal.QueryLimitExceeded, refusal.PayloadTooLarge}
+var beyondTheKey = []apierror.Code{apierror.FunctionNotAllowed, apierror.QueryLimitExceeded, apierror.PayloadTooLarge}
 
 // adoptTypes makes the plan agree with the types in the database. A key that may only import still can, with a note.
 func (im *Import) adoptTypes(ctx context.Context) error {
 	return im.plan.AdoptTypes(func(o source.Owner, properties []string) (map[string][]value.Kind, error) {
 		kinds, err := storedKinds(ctx, im.config.Target, o, properties)
-		if refused, ok := errors.AsType[*refusal.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {
+		if refused, ok := errors.AsType[*apierror.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {
 			im.plan.Notes = append(im.plan.Notes, fmt.Sprintf("some types were not compared with those that the database has for %s: %s", o.Name, refused.Detail))
 			return kinds, nil
 		}

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/api/transfer/step"
@@ -23,7 +23,7 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 		defer close(batches)
 		defer func() {
 			if thrown := recover(); thrown != nil { // on a node it would end more than this request
-				readErr = refusal.New(refusal.Internal, "%s", refusal.InternalDetail).Because(fmt.Errorf("read an import: panic: %v", thrown))
+				readErr = apierror.New(apierror.Internal, "%s", apierror.InternalDetail).Because(fmt.Errorf("read an import: panic: %v", thrown))
 			}
 		}()
 		readErr = im.fill(ctx, batches)
@@ -175,14 +175,14 @@ func (w *writer) skipped(f *record.Fault) {
 
 // locate names the line of the record that failed a step, or else where the step begins.
 func (b *batch) locate(err error) error {
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if !errors.As(err, &refused) {
 		return err
 	}
 	located, r, what := *refused, b.records[0], "in the step from "
 	if at := refused.Position; at != nil && at.Line >= 1 && at.Line <= len(b.records) {
 		r, what = b.records[at.Line-1], ""
-		located.Position = &refusal.Position{Line: r.line}
+		located.Position = &apierror.Position{Line: r.line}
 	}
 	located.Detail = what + b.fault(r, refused.Detail).Error()
 	return &located

@@ -12,6 +12,6 @@
 //	launch                 the processes of dev
 //	bench, workload, load  a measurement, what it sends, and its clients
 //
-// Exit codes, defined in api/refusal: 0 ok, 1 failure, 2 usage, 3 not found, 4 authentication or permission,
+// Exit codes, defined in api/apierror: 0 ok, 1 failure, 2 usage, 3 not found, 4 authentication or permission,
 // 5 unavailable, 6 quota, 7 conflict, 8 partly done.
 package main

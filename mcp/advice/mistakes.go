@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // mistake is something that is not Cypher, and what to write instead.
@@ -65,14 +65,14 @@ var apostrophe = regexp.MustCompile(`''[\pL']|(^|[^'])'($|[^'])`)
 const maxQueryBytes = 16 << 10
 
 // Hint returns advice on all mistakes that it recognises in a refused query, or "".
-func Hint(query string, refused *refusal.Error) string {
+func Hint(query string, refused *apierror.Error) string {
 	if refused.Cypher != nil && refused.Cypher.Detail == "DeleteConnectedNode" {
 		return "DETACH DELETE n deletes a node together with its relationships"
 	}
-	if refused.Code == refusal.ParameterMissing {
+	if refused.Code == apierror.ParameterMissing {
 		return `pass its value in the argument parameters, such as {"name": "Ada"} for $name`
 	}
-	if len(query) > maxQueryBytes || refused.Code != refusal.QuerySyntax && refused.Code != refusal.QuerySemantic && refused.Code != refusal.QueryType {
+	if len(query) > maxQueryBytes || refused.Code != apierror.QuerySyntax && refused.Code != apierror.QuerySemantic && refused.Code != apierror.QueryType {
 		return ""
 	}
 	code := literal.ReplaceAllStringFunc(query, func(found string) string {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -37,7 +37,7 @@ func (m Memory) Connect(r Route) (c Connection, err error) {
 			return err
 		}
 		if a == b {
-			return refusal.New(refusal.BadRequest, "a and b both mean %s", shorten(a.name, maxLine))
+			return apierror.New(apierror.BadRequest, "a and b both mean %s", shorten(a.name, maxLine))
 		}
 		paths := pathsTo(b, v.reach(a, b, r), r.Limit+1)
 		c = Connection{A: shorten(a.name, maxLine), B: shorten(b.name, maxLine), Paths: fitting(m, first(paths, r.Limit), 4*maxListBytes)}

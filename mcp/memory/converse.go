@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -144,16 +144,16 @@ func (l *learner) align(said []*utterance, episode position, from *int) error {
 		anonymous := slices.ContainsFunc(places, func(f *fact) bool { return f.message == "" })
 		if len(places) > 0 && slices.ContainsFunc(said, func(u *utterance) bool { return u.message == "" || anonymous && u.stored == nil }) {
 			if l.source.Episode == "" {
-				return refusal.New(refusal.BadRequest, "An id shows that these messages continue a stored conversation, but since some lack ids, nothing shows which are new. "+
+				return apierror.New(apierror.BadRequest, "An id shows that these messages continue a stored conversation, but since some lack ids, nothing shows which are new. "+
 					"Send a conversation with an id on every message from its beginning, or with an episode and a position. Nothing was changed")
 			}
-			return refusal.New(refusal.BadRequest, "This episode has %d turns, and since they or these messages lack ids, nothing shows which messages are new. "+
+			return apierror.New(apierror.BadRequest, "This episode has %d turns, and since they or these messages lack ids, nothing shows which messages are new. "+
 				"Pass position: %[1]d if all are new, 0 if they begin with the episode's first turn, or else the number of turns before messages[0]. Nothing was changed", len(places))
 		}
 		return nil
 	}
 	if *from > len(places) {
-		return refusal.New(refusal.BadRequest, "position is %d, but this episode has only %d turns. Send the missing turns too, or pass position: %[2]d. Nothing was changed", *from, len(places))
+		return apierror.New(apierror.BadRequest, "position is %d, but this episode has only %d turns. Send the missing turns too, or pass position: %[2]d. Nothing was changed", *from, len(places))
 	}
 	rest := places[*from:]
 	for _, u := range said {
@@ -162,11 +162,11 @@ func (l *learner) align(said []*utterance, episode position, from *int) error {
 			u.stored = u.repeats.stored
 		case len(rest) == 0 && u.stored == nil:
 		case len(rest) == 0, u.stored != nil && u.stored.turn != rest[0].turn, u.message != "" && rest[0].message != "" && u.message != rest[0].message:
-			return refusal.New(refusal.BadRequest, "The id of messages[%d] contradicts position. The episode has %d turns: pass position: %[2]d with only the new messages. Nothing was changed", u.index, len(places))
+			return apierror.New(apierror.BadRequest, "The id of messages[%d] contradicts position. The episode has %d turns: pass position: %[2]d with only the new messages. Nothing was changed", u.index, len(places))
 		default:
 			u.stored, rest = cmp.Or(l.factAt(graph.NodeID(rest[0].id)), rest[0]), rest[1:]
 			if !u.stored.isTombstone() && !u.is(u.stored) {
-				return refusal.New(refusal.BadRequest, "messages[%d] differs from the turn at its position: %s. If all messages are new, pass position: %d. Nothing was changed",
+				return apierror.New(apierror.BadRequest, "messages[%d] differs from the turn at its position: %s. If all messages are new, pass position: %d. Nothing was changed",
 					u.index, u.stored.line(), len(places))
 			}
 		}
@@ -184,7 +184,7 @@ func (u *utterance) checkID(turn *fact) error {
 	if u.is(turn) {
 		return nil
 	}
-	return refusal.New(refusal.BadRequest, "The id of messages[%d] belongs to another message of this episode: %s. Use a new id or another episode. Nothing was changed",
+	return apierror.New(apierror.BadRequest, "The id of messages[%d] belongs to another message of this episode: %s. Use a new id or another episode. Nothing was changed",
 		u.index, shorten(turn.Speaker+": "+turn.text, maxLine))
 }
 

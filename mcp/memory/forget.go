@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // Selection says what to forget: the facts that meet all conditions that are given. Entities alone go themselves too.
@@ -44,7 +44,7 @@ const erasedEpisode = "(erased)"
 // checkEpisode refuses erasedEpisode, which stands for many conversations.
 func checkEpisode(name string) error {
 	if name == erasedEpisode {
-		return refusal.New(refusal.BadRequest, "%s is no episode, but stands for each one whose name was forgotten. Pass the episode's former name, or to forget the ids of facts. Nothing was changed", name)
+		return apierror.New(apierror.BadRequest, "%s is no episode, but stands for each one whose name was forgotten. Pass the episode's former name, or to forget the ids of facts. Nothing was changed", name)
 	}
 	return nil
 }
@@ -81,7 +81,7 @@ type Forgotten struct {
 // Forget erases facts of all times.
 func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err error) {
 	if len(s.Entities) == 0 && !s.narrows() {
-		return report, refusal.New(refusal.BadRequest, "say what to forget: entities, facts, an episode, or from and to")
+		return report, apierror.New(apierror.BadRequest, "say what to forget: entities, facts, an episode, or from and to")
 	}
 	if err := checkEpisode(s.Episode); err != nil {
 		return report, err
@@ -146,7 +146,7 @@ func (f *forgetting) choose() error {
 	}
 	for _, id := range f.Mentions.IDs {
 		if !f.chosen[id] {
-			return refusal.New(refusal.BadRequest, "mention_ids has %q, which is not the id of a selected fact with one of the names. Pass ids such as f12 from the list of mentions. Nothing was changed", shorten(id, maxLine))
+			return apierror.New(apierror.BadRequest, "mention_ids has %q, which is not the id of a selected fact with one of the names. Pass ids such as f12 from the list of mentions. Nothing was changed", shorten(id, maxLine))
 		}
 	}
 	for _, text := range f.Facts {
@@ -154,9 +154,9 @@ func (f *forgetting) choose() error {
 		if len(found) == 0 {
 			f.lacks(func() Missing { return missingFact(text, f.about(text)) })
 		} else if len(found) > 1 && f.byHandle(text) != nil {
-			return refusal.New(refusal.BadRequest, "%q is an id and a text. Pass the one that you mean as it stands here: %q. Nothing was changed", text, each(first(found, maxSimilar), (*fact).line))
+			return apierror.New(apierror.BadRequest, "%q is an id and a text. Pass the one that you mean as it stands here: %q. Nothing was changed", text, each(first(found, maxSimilar), (*fact).line))
 		} else if len(f.Entities) == 0 && slices.ContainsFunc(found, func(o *fact) bool { return o.subject != found[0].subject }) {
-			return refusal.New(refusal.BadRequest, "Several entities have this fact: %q. Pass their ids instead of the text, or entities as well. Nothing was changed", each(first(found, maxSimilar), (*fact).cited))
+			return apierror.New(apierror.BadRequest, "Several entities have this fact: %q. Pass their ids instead of the text, or entities as well. Nothing was changed", each(first(found, maxSimilar), (*fact).cited))
 		}
 	}
 	for _, o := range f.revision.apply() {

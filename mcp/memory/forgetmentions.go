@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -29,7 +29,7 @@ func (f *forgetting) ask(m Memory) (Forgotten, error) {
 	if len(shown) < len(all) {
 		question += `. To see more of them, pass "preview": true with a higher "limit" or an "offset"`
 	}
-	return Forgotten{}, refusal.New(refusal.BadRequest, "%s. Nothing was changed.\n%s", question, strings.Join(shown, "\n"))
+	return Forgotten{}, apierror.New(apierror.BadRequest, "%s. Nothing was changed.\n%s", question, strings.Join(shown, "\n"))
 }
 
 // considerEntity treats the fields of another entity like its facts, if the tools have written them. It lists one that has a name elsewhere.

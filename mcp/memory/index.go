@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
@@ -122,7 +122,7 @@ func (v *view) partition(name string, fields []string) (graph.Search, bool) {
 func (v *view) search(name string, kind graph.IndexKind, properties []string) (graph.Search, error) {
 	for _, d := range v.indexes() {
 		if d.Name == name && (d.Kind != kind || !slices.Equal(d.Properties, properties) || !slices.Contains(d.LabelsOrTypes, v.label(labelFact))) {
-			return graph.Search{}, refusal.New(refusal.Conflict, "The memory needs the index name %s, which another index has: create that one under another name", name)
+			return graph.Search{}, apierror.New(apierror.Conflict, "The memory needs the index name %s, which another index has: create that one under another name", name)
 		}
 	}
 	return v.g.Search(name, kind)

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // meant returns an observation like the one that has an id or a text, and fails the view if several may be meant. Ids count only if allowed.
@@ -20,13 +20,13 @@ func (l *learner) meant(e *entity, text string, byID bool) *fact {
 	}
 	old := &fact{subject: e, text: found[0].text, turn: found[0].turn}
 	if slices.ContainsFunc(found, func(f *fact) bool { return f.identity() != old.identity() }) {
-		l.fail(refusal.New(refusal.BadRequest, "%q can mean %q. Pass the id of one as replaces. Nothing was changed", shorten(text, maxLine), each(first(found, maxCandidates), (*fact).cited)))
+		l.fail(apierror.New(apierror.BadRequest, "%q can mean %q. Pass the id of one as replaces. Nothing was changed", shorten(text, maxLine), each(first(found, maxCandidates), (*fact).cited)))
 	}
 	if found[0] == named {
 		old.topic = named.topic
 		for _, f := range l.peek(e, old.identity()) {
 			if named.endedBy(l.now) && !f.endedBy(l.now) && typeKey(f.topic) == typeKey(named.topic) {
-				l.fail(refusal.New(refusal.BadRequest, "%s has ended, and holds again as %s. To end that one, pass its id as replaces. Nothing was changed", named.cited(), f.handle()))
+				l.fail(apierror.New(apierror.BadRequest, "%s has ended, and holds again as %s. To end that one, pass its id as replaces. Nothing was changed", named.cited(), f.handle()))
 			}
 		}
 	}
@@ -42,7 +42,7 @@ func (l *learner) topicFor(c *claim, given string, replaces bool) string {
 	delete(topics, "")
 	list := slices.Sorted(maps.Values(topics))
 	if len(list) > 1 && (given == "" || replaces && topics[typeKey(given)] == "") {
-		l.fail(refusal.New(refusal.BadRequest, "%s has the topics %q. Pass the one that you mean as topic. Nothing was changed", c.like.line(), list))
+		l.fail(apierror.New(apierror.BadRequest, "%s has the topics %q. Pass the one that you mean as topic. Nothing was changed", c.like.line(), list))
 	}
 	return cmp.Or(given, cmp.Or(list...))
 }
@@ -54,11 +54,11 @@ func (l *learner) observe(e *entity, name string, o Observation) error {
 		old := l.meant(e, o.Replaces, true)
 		replaced := l.claimOf(old)
 		if len(replaced.stored)+len(l.topics[replaced]) == 0 {
-			return refusal.New(refusal.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(old.text, l.facts(e)))
+			return apierror.New(apierror.NotFound, "%s has no observation %s to replace. Nothing was changed", shorten(e.name, maxLine), missingFact(old.text, l.facts(e)))
 		}
 		s.replaced, s.topic = old.identity().fingerprint(), l.topicFor(replaced, cmp.Or(s.topic, old.topic), true)
 		if old.topic != "" && typeKey(old.topic) != typeKey(s.topic) && slices.ContainsFunc(replaced.stored, func(f *fact) bool { return typeKey(f.topic) == typeKey(s.topic) }) {
-			return refusal.New(refusal.BadRequest, "replaces names an observation with the topic %q, and topic names another. Leave one of them out. Nothing was changed", shorten(old.topic, maxLine))
+			return apierror.New(apierror.BadRequest, "replaces names an observation with the topic %q, and topic names another. Leave one of them out. Nothing was changed", shorten(old.topic, maxLine))
 		}
 	}
 	like := &fact{subject: e, text: o.Text}

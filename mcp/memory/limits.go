@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -54,7 +54,7 @@ func (m Memory) SetLimits(limits Limits, reset bool) (effective Limits, err erro
 		}
 	}
 	if len(set) == 0 {
-		return nil, refusal.New(refusal.BadRequest, "pass max_bytes, max_entities, max_facts, max_names or reset")
+		return nil, apierror.New(apierror.BadRequest, "pass max_bytes, max_entities, max_facts, max_names or reset")
 	}
 	if err := m.Database.Run(createRange(limitIndex, labelLimits, propertyScope), nil); err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func (p *plan) enforceLimits(s update) error {
 	t.apply(p, s)
 	for _, name := range slices.Sorted(maps.Keys(limits)) {
 		if after := t.byLimit()[name]; after > max(limits[name], before[name]) {
-			refused := refusal.New(refusal.StorageQuotaExceeded, "The scope's %s is %d, and this call would take it from %d to %d. Nothing was changed", name, limits[name], before[name], after)
+			refused := apierror.New(apierror.StorageQuotaExceeded, "The scope's %s is %d, and this call would take it from %d to %d. Nothing was changed", name, limits[name], before[name], after)
 			refused.Quota, refused.Limit, refused.Used = "scope_"+name, uint64(limits[name]), uint64(before[name])
 			refused.Hint = "forget what is no longer needed, or have the limit raised with limit_scopes"
 			return refused

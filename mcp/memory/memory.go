@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -21,7 +21,7 @@ type Database interface {
 	Run(statement string, parameters *value.Map) error
 }
 
-// Memory is the memory in a database, for one call. Errors of its methods are *refusal.Error.
+// Memory is the memory in a database, for one call. Errors of its methods are *apierror.Error.
 type Memory struct {
 	Database Database
 	// Scope names one of the database's separate memories; "" for the default one.
@@ -83,7 +83,7 @@ func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 		}
 		time.Sleep(rand.N(min(time.Duration(attempt)*time.Millisecond, maxPause)))
 	}
-	return refusal.New(refusal.Conflict, "Others kept changing the same facts, and nothing was changed: call again")
+	return apierror.New(apierror.Conflict, "Others kept changing the same facts, and nothing was changed: call again")
 }
 
 // awaitTickAfter waits until a view has a later time than the given one, unless the clock was set back. A write can take less
@@ -94,6 +94,6 @@ func awaitTickAfter(now time.Time) {
 
 // worthRepeating reports whether a statement failed only because of the moment at which it ran.
 func worthRepeating(err error) bool {
-	var e *refusal.Error
+	var e *apierror.Error
 	return errors.As(err, &e) && (strings.Contains(e.Detail, outdated) || strings.Contains(e.Detail, graph.ErrBuilding.Error()))
 }

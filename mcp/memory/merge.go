@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -125,11 +125,11 @@ func (g *merger) takeValues(e *entity) error {
 		case own[name].IsNull():
 			r.set[name], r.erasedFields = values[name], append(r.erasedFields, name)
 		case isField != (slices.Contains(r.newFields, name) || !moved && g.finder().wrote(g.target, name)):
-			return refusal.New(refusal.BadRequest, "%s and %s would share the property %s, which an application has set on only one of them. "+
+			return apierror.New(apierror.BadRequest, "%s and %s would share the property %s, which an application has set on only one of them. "+
 				"Remove one of the two with Cypher first. Nothing was changed", shorten(e.name, maxLine), g.report.Into, shorten(name, maxLine))
 		case valueFingerprint(own[name]) != valueFingerprint(values[name]):
 			tool := map[bool]string{true: "create_entities", false: "Cypher"}[isField]
-			return refusal.New(refusal.BadRequest, "The entities have different values of the property %s: %s has %.200s, and another %.200s. "+
+			return apierror.New(apierror.BadRequest, "The entities have different values of the property %s: %s has %.200s, and another %.200s. "+
 				"Give all of them the right one with %s first. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine),
 				value.AppendJSON(nil, values[name]), value.AppendJSON(nil, own[name]), tool)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/fulltext"
 )
 
@@ -70,7 +70,7 @@ func (v *view) called(name string) []*entity {
 func (v *view) only(name string) (*entity, error) {
 	switch found := v.called(name); {
 	case len(found) == 0:
-		return nil, refusal.New(refusal.NotFound, "There is no entity %s", v.missing(name))
+		return nil, apierror.New(apierror.NotFound, "There is no entity %s", v.missing(name))
 	case len(found) > 1 && found[0].name != name:
 		return nil, ambiguous(name, found)
 	default:
@@ -80,10 +80,10 @@ func (v *view) only(name string) (*entity, error) {
 
 func ambiguous(name string, found []*entity) error {
 	if found[0].name == name {
-		return refusal.New(refusal.BadRequest, "%d entities have the name %q. If they are the same, call merge_entities with it as into and in names. "+
+		return apierror.New(apierror.BadRequest, "%d entities have the name %q. If they are the same, call merge_entities with it as into and in names. "+
 			"Otherwise rename one with Cypher. Nothing was changed", len(found), shorten(name, maxLine))
 	}
-	return refusal.New(refusal.BadRequest, "%q can mean %q: use one of these names, or for another entity a name of its own. Nothing was changed", shorten(name, maxLine), namesOf(found))
+	return apierror.New(apierror.BadRequest, "%q can mean %q: use one of these names, or for another entity a name of its own. Nothing was changed", shorten(name, maxLine), namesOf(found))
 }
 
 func namesOf(list []*entity) []string {

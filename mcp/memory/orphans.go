@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -45,6 +45,6 @@ func (f *forgetting) checkOrphans() error {
 	if len(ids) == 0 {
 		return nil
 	}
-	return refusal.New(refusal.BadRequest, "Cypher has deleted the entity or relation of %d facts that may be selected, but not their own nodes. "+
+	return apierror.New(apierror.BadRequest, "Cypher has deleted the entity or relation of %d facts that may be selected, but not their own nodes. "+
 		"Delete those first: MATCH (n) WHERE id(n) IN [%s] DETACH DELETE n. Nothing was changed", len(ids), strings.Join(each(first(ids, maxNamedOrphans), func(id graph.NodeID) string { return fmt.Sprint(id) }), ", "))
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -97,7 +97,7 @@ func (p *plan) finder() additionFinder { return additionFinder{p.view} }
 // isMemorys reports whether the memory has written something that has no mark. It fails the view if the caller has not said so.
 func (v additionFinder) isMemorys(what string) bool {
 	if v.writer == "" {
-		v.fail(refusal.New(refusal.BadRequest, `The call would change or erase %s, which may be from an earlier release of the memory, or from an application. `+
+		v.fail(apierror.New(apierror.BadRequest, `The call would change or erase %s, which may be from an earlier release of the memory, or from an application. `+
 			`Call again with "unmarked": "memory" if only the memory's tools write to its entities, or else with "unmarked": "application". Nothing was changed`, what))
 	}
 	return v.writer == ByMemory
@@ -181,7 +181,7 @@ func (v additionFinder) additionsToAbout(id graph.NodeID) (found []string) {
 // checkAdditions refuses a plan that would delete or overwrite an addition to a fact or a tombstone, or separate it from a fact that goes on.
 func (p *plan) checkAdditions() error {
 	refuse := func(what string, additions []string) error {
-		return refusal.New(refusal.BadRequest, "The call would delete or replace %s, of which the memory's tools did not write %s. Remove that with Cypher first. Nothing was changed",
+		return apierror.New(apierror.BadRequest, "The call would delete or replace %s, of which the memory's tools did not write %s. Remove that with Cypher first. Nothing was changed",
 			what, shorten(strings.Join(additions, ", "), 2*maxLine))
 	}
 	for _, f := range p.erased {

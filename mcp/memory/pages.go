@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -110,7 +110,7 @@ const frameBytes = 300
 func (m Memory) page(paging Paging, fill func(*pager)) (page Page, err error) {
 	var start, skip int
 	if _, err := fmt.Sscanf(cmp.Or(paging.Cursor, "0-0"), "%d-%d", &start, &skip); err != nil || start < 0 || skip < 0 {
-		return page, refusal.New(refusal.BadRequest, "cursor must be the next_cursor of the page before")
+		return page, apierror.New(apierror.BadRequest, "cursor must be the next_cursor of the page before")
 	}
 	err = m.read(func(v *view) error {
 		p := &pager{view: v, size: m.Size, limit: paging.Limit, room: paging.Budget - frameBytes, start: start, skip: skip, shown: map[factKey]bool{}}

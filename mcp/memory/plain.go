@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // The writes of the public memory server. They keep no sources, but the alias under which a fact was written.
@@ -50,7 +50,7 @@ func (p *plainWriter) createEntity(given Entity) Written {
 	p.withoutNulls(fields, stored)
 	for name := range fields {
 		if stored[name].IsNull() && p.hasTopic(e, name) {
-			p.fail(refusal.New(refusal.BadRequest, "%q is a topic of %s. Change it with remember, or leave that field out. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine)))
+			p.fail(apierror.New(apierror.BadRequest, "%q is a topic of %s. Change it with remember, or leave that field out. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine)))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(extras)) {
@@ -60,7 +60,7 @@ func (p *plainWriter) createEntity(given Entity) Written {
 		case valueFingerprint(stored[name]) == valueFingerprint(extras[name]):
 			continue
 		case !e.fresh && !slices.Contains(r.newFields, name) && !p.finder().wrote(e, name):
-			p.fail(refusal.New(refusal.BadRequest, "An application has set the property %s of %s. Leave that field out. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine)))
+			p.fail(apierror.New(apierror.BadRequest, "An application has set the property %s of %s. Leave that field out. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine)))
 		}
 		changed[name] = extras[name]
 	}
@@ -149,7 +149,7 @@ func (m Memory) AddObservations(ctx context.Context, entities []Entity) (added [
 		for _, given := range entities {
 			e := p.lookUp(given.Name, "")
 			if e == nil || e.mentioned {
-				refused := refusal.New(refusal.NotFound, "Entity with name %s not found; nothing was added", shorten(given.Name, maxLine))
+				refused := apierror.New(apierror.NotFound, "Entity with name %s not found; nothing was added", shorten(given.Name, maxLine))
 				if similar := p.similar(given.Name); len(similar) > 0 {
 					refused.Hint = fmt.Sprintf("similar names: %q", namesOf(similar))
 				}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -257,7 +257,7 @@ func (p *plan) lookUp(name, kind string) *entity {
 		p.fail(ambiguous(name, all))
 	case len(all) == 1 && kind != "" && all[0].kind != "":
 		name = shorten(name, maxLine)
-		p.fail(refusal.New(refusal.BadRequest, "%q means the entity %q of the type %q. If you mean that one, pass that entityType. If you mean another, "+
+		p.fail(apierror.New(apierror.BadRequest, "%q means the entity %q of the type %q. If you mean that one, pass that entityType. If you mean another, "+
 			"give it a name of its own, such as %q. Nothing was changed", name, shorten(all[0].name, maxLine), shorten(all[0].kind, maxLine), name+" ("+shorten(kind, maxLine)+")"))
 	}
 	return cmp.Or(all...)
@@ -266,7 +266,7 @@ func (p *plan) lookUp(name, kind string) *entity {
 // claimAlias is alias for one that a caller gives. It fails the view if that is another entity's name.
 func (p *plan) claimAlias(e *entity, name string) bool {
 	if others := p.answering(name); !e.answersTo(name) && len(others) > 0 && others[0].name == name {
-		p.fail(refusal.New(refusal.BadRequest, "The alias %q of %q is the name of another entity. Leave it out. If the two are the same, call merge_entities "+
+		p.fail(apierror.New(apierror.BadRequest, "The alias %q of %q is the name of another entity. Leave it out. If the two are the same, call merge_entities "+
 			"afterwards, which makes it an alias. Nothing was changed", shorten(name, maxLine), shorten(e.name, maxLine)))
 	}
 	if !e.answersTo(name) {
@@ -278,7 +278,7 @@ func (p *plan) claimAlias(e *entity, name string) bool {
 // checkNull fails the view if a caller has passed null for a property that has a value, which may mean that it is unknown or gone.
 func checkNull(v *view, name string, hasValue bool) {
 	if hasValue {
-		v.fail(refusal.New(refusal.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
+		v.fail(apierror.New(apierror.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
 			"end its fact with valid_to, or remove a field of create_entities with Cypher. Nothing was changed", shorten(name, maxLine)))
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -84,7 +84,7 @@ func (p *plan) relink(e *entity, owner reassignment) (count int) {
 		// Only a marked end shows that a relationship between two entities is an application's.
 		isMarked := func(e *entity) bool { return p.isMarked(e) || e.fresh && p.marks }
 		if relation != nil && slices.ContainsFunc(stored.ends(), isMarked) && !slices.ContainsFunc(f.ends(), isMarked) {
-			p.fail(refusal.New(refusal.BadRequest, "%s is an application's, which nothing would show afterwards, since its entities would be from an earlier release. "+
+			p.fail(apierror.New(apierror.BadRequest, "%s is an application's, which nothing would show afterwards, since its entities would be from an earlier release. "+
 				"Merge in the other direction. Nothing was changed", relation.cited()))
 		}
 		p.gone[stored.key()], p.copied = true, append(p.copied, stored)

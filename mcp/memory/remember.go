@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -216,7 +216,7 @@ func (l *learner) checkTopics(e *entity, given Entity) {
 	}
 	for _, field := range textsOf(l.property(e.id, propertyFields)) {
 		if typeKey(field) != "" && slices.Contains(topics, typeKey(field)) && !l.extras(e)[field].IsNull() {
-			l.fail(refusal.New(refusal.BadRequest, "%q is a field of %s. Set it with create_entities, or remove it with Cypher first. Nothing was changed", shorten(field, maxLine), shorten(e.name, maxLine)))
+			l.fail(apierror.New(apierror.BadRequest, "%q is a field of %s. Set it with create_entities, or remove it with Cypher first. Nothing was changed", shorten(field, maxLine), shorten(e.name, maxLine)))
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/fulltext"
 	"github.com/hivellm/nexus/graph/value"
@@ -64,8 +64,8 @@ func (m Memory) createIndexes(n needs) (crowded bool, err error) {
 	}
 	try := func(statement string, parameters *value.Map) {
 		if err == nil && !crowded {
-			var refused *refusal.Error
-			if err = m.Database.Run(statement, parameters); errors.As(err, &refused) && refused.Code == refusal.StorageQuotaExceeded {
+			var refused *apierror.Error
+			if err = m.Database.Run(statement, parameters); errors.As(err, &refused) && refused.Code == apierror.StorageQuotaExceeded {
 				crowded, err = true, nil
 			}
 		}

@@ -8,7 +8,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -215,7 +215,7 @@ func (v *view) nearestInScope(embedding []float32, limit int) (hits []graph.Hit)
 // EraseScope erases all that the memory's scope has.
 func (m Memory) EraseScope(ctx context.Context, limit int) (report Forgotten, err error) {
 	if m.Scope == "" {
-		return report, refusal.New(refusal.BadRequest, "everything needs a scope. Nothing was changed")
+		return report, apierror.New(apierror.BadRequest, "everything needs a scope. Nothing was changed")
 	}
 	report.Preview = m.Preview
 	report.Deleted, err = m.delete(ctx, limit, func(d *deletion) {

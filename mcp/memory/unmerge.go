@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -29,14 +29,14 @@ func (g *merger) separate(names []string) error {
 	}
 	for _, name := range union(names, nil) {
 		if name == g.target.name {
-			return refusal.New(refusal.NotFound, "%q was not merged into %s, but is the entity that stayed. Pass it as into, or swap into and names. Nothing was changed", shorten(name, maxLine), g.report.Into)
+			return apierror.New(apierror.NotFound, "%q was not merged into %s, but is the entity that stayed. Pass it as into, or swap into and names. Nothing was changed", shorten(name, maxLine), g.report.Into)
 		}
 		if name == "" || !known[name] {
-			return refusal.New(refusal.NotFound, "%q was not merged into %s, whose aliases are %q. Nothing was changed",
+			return apierror.New(apierror.NotFound, "%q was not merged into %s, whose aliases are %q. Nothing was changed",
 				shorten(name, maxLine), g.report.Into, first(g.target.aliases, maxCandidates))
 		}
 		if slices.ContainsFunc(g.answering(name), func(e *entity) bool { return e != g.target }) {
-			return refusal.New(refusal.BadRequest, "Another entity has the name or alias %q. Remove it there with Cypher first. Nothing was changed", shorten(name, maxLine))
+			return apierror.New(apierror.BadRequest, "Another entity has the name or alias %q. Remove it there with Cypher first. Nothing was changed", shorten(name, maxLine))
 		}
 		own := list.of(name)
 		// A merge takes the whole entity of an alias, so a caller who passes the alias here may mean either.
@@ -45,7 +45,7 @@ func (g *merger) separate(names []string) error {
 			return by == name || by != "" && own.MergedAs == ""
 		})
 		if outer != "" && !slices.Contains(names, outer) {
-			return refusal.New(refusal.BadRequest, "%q is an alias of %q, which was merged into %s. Pass %[2]q in names to undo that merge, and also %[1]q to separate those two. Nothing was changed",
+			return apierror.New(apierror.BadRequest, "%q is an alias of %q, which was merged into %s. Pass %[2]q in names to undo that merge, and also %[1]q to separate those two. Nothing was changed",
 				shorten(name, maxLine), shorten(outer, maxLine), g.report.Into)
 		}
 		owners[name] = g.create(name)

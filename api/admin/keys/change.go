@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
@@ -120,7 +120,7 @@ func (a *Admin) rotateKey(ctx context.Context, _ tenancy.Principal, rotation Rot
 		return Issued{}, 0, fsm.ErrKeyUnknown
 	}
 	if !old.Live(a.config.Node.NowMs()) {
-		return Issued{}, 0, refusal.New(refusal.Conflict, "Key %s is revoked or expired: create a new key instead", rotation.ID)
+		return Issued{}, 0, apierror.New(apierror.Conflict, "Key %s is revoked or expired: create a new key instead", rotation.ID)
 	}
 	record := *old
 	record.RevokedAtMs, record.GraceUntilMs, record.AuthVersion = 0, 0, 1
@@ -143,7 +143,7 @@ func (a *Admin) proposeKey(ctx context.Context, record tenancy.KeyRecord, rotati
 // storeKey proposes the record of a new key whose text is key.
 func (a *Admin) storeKey(ctx context.Context, record tenancy.KeyRecord, key tenancy.KeyText, rotation *command.Rotation) (Issued, uint64, error) {
 	if err := record.Check(); err != nil {
-		return Issued{}, 0, refusal.New(refusal.BadRequest, "%s", err)
+		return Issued{}, 0, apierror.New(apierror.BadRequest, "%s", err)
 	}
 	record.CreatedAtMs = a.config.Node.NowMs()
 	kept, index, err := a.endKey(ctx, cmp.Or(rotation, &command.Rotation{}).KeyID, &record, func(h command.Header) command.Command {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -27,7 +27,7 @@ type DerivedSpec struct {
 }
 
 // Derive creates an expiring key with a part of the principal's rights. It costs a write, which is stored in charged, which
-// may be nil. A key that only reads is also derived when the month's writes are used up. Errors are *refusal.Error.
+// may be nil. A key that only reads is also derived when the month's writes are used up. Errors are *apierror.Error.
 func (a *Admin) Derive(ctx context.Context, p tenancy.Principal, spec DerivedSpec, charged *admission.Charge) (Issued, error) {
 	if err := a.config.Gate.Allow(p, tenancy.FunctionKeyDerive); err != nil {
 		return Issued{}, err
@@ -69,13 +69,13 @@ func (a *Admin) RevokeDerived(ctx context.Context, p tenancy.Principal, id strin
 func (a *Admin) derivedRecord(p tenancy.Principal, spec DerivedSpec) (none tenancy.KeyRecord, err error) {
 	parent, stored := a.config.Machine.Registry().Key(p.KeyID())
 	if !stored {
-		return none, refusal.New(refusal.BadRequest, "Only a key that is in \"nexus key ls\" can derive keys: this cluster would not learn when any other credential ends")
+		return none, apierror.New(apierror.BadRequest, "Only a key that is in \"nexus key ls\" can derive keys: this cluster would not learn when any other credential ends")
 	}
 	if spec.Lifetime == 0 {
 		spec.Lifetime = DefaultDerivedLifetime
 	}
 	if spec.Lifetime < time.Second || spec.Lifetime > MaxDerivedLifetime {
-		return none, refusal.New(refusal.BadRequest, "A derived key lives between one second and %d days", MaxDerivedLifetime/(24*time.Hour))
+		return none, apierror.New(apierror.BadRequest, "A derived key lives between one second and %d days", MaxDerivedLifetime/(24*time.Hour))
 	}
 	binding, err := p.Binding().Narrow(spec.Binding)
 	if err != nil {
@@ -102,13 +102,13 @@ func checkDerivedFunctions(parent tenancy.Principal, binding tenancy.Binding, se
 	for _, name := range set.Names() {
 		switch f, _ := tenancy.LookupFunction(name); {
 		case f == tenancy.FunctionKeyDerive:
-			return refusal.New(refusal.BadRequest, "A derived key cannot derive keys: leave out %s", f)
+			return apierror.New(apierror.BadRequest, "A derived key cannot derive keys: leave out %s", f)
 		case !parent.Allows(f):
 			return &tenancy.FunctionNotAllowedError{Function: f}
 		}
 	}
 	if err := binding.CheckFunctions(set); err != nil {
-		return refusal.New(refusal.BadRequest, "allowed_functions: %s", err)
+		return apierror.New(apierror.BadRequest, "allowed_functions: %s", err)
 	}
 	return nil
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -29,7 +29,7 @@ func (a *Admin) createAtHub(ctx context.Context, p tenancy.Principal, spec Spec)
 		return Issued{}, err
 	}
 	if !spec.Binding.IsZero() { // the gateway names a key by the hub's id, and a restored cluster may have no record with its binding
-		return Issued{}, refusal.New(refusal.BadRequest, "A key of HiveHub cannot be bound to databases, a scope or a data role, since the hub keeps no binding: derive a bound key from it")
+		return Issued{}, apierror.New(apierror.BadRequest, "A key of HiveHub cannot be bound to databases, a scope or a data role, since the hub keeps no binding: derive a bound key from it")
 	}
 	if err := a.checkHub(); err != nil { // here too, since the leader of a cluster below the level may lack the operation
 		return Issued{}, a.config.Gate.Explain(err)
@@ -39,7 +39,7 @@ func (a *Admin) createAtHub(ctx context.Context, p tenancy.Principal, spec Spec)
 
 func (a *Admin) checkHub() error {
 	if a.config.Control == nil || !a.config.Control.Polls() {
-		return refusal.New(refusal.Conflict, "HiveHub generates keys only for a cluster that has hivehub.url and the published contract")
+		return apierror.New(apierror.Conflict, "HiveHub generates keys only for a cluster that has hivehub.url and the published contract")
 	}
 	return a.config.Control.CheckHubKeys()
 }
@@ -61,7 +61,7 @@ func (a *Admin) rotateHubKey(ctx context.Context, record tenancy.KeyRecord, rota
 		return Issued{}, 0, err
 	}
 	if a.config.Control.NamesKey(record.Narrowing.HubID) {
-		return Issued{}, 0, refusal.New(refusal.Conflict, "hivehub.allow names this key by the hub's id %s, which a successor would not have: "+
+		return Issued{}, 0, apierror.New(apierror.Conflict, "hivehub.allow names this key by the hub's id %s, which a successor would not have: "+
 			"create a new key with the permissions that it should have, and revoke this one", record.Narrowing.HubID)
 	}
 	old, err := a.config.Control.ReadKey(ctx, record.Narrowing.HubID)
@@ -69,7 +69,7 @@ func (a *Admin) rotateHubKey(ctx context.Context, record tenancy.KeyRecord, rota
 		return Issued{}, 0, hubRefusal(err)
 	}
 	if !old.Works(time.Now()) {
-		return Issued{}, 0, refusal.New(refusal.Conflict, "Key %s has ended at HiveHub: create a new key instead", rotation.KeyID)
+		return Issued{}, 0, apierror.New(apierror.Conflict, "Key %s has ended at HiveHub: create a new key instead", rotation.KeyID)
 	}
 	record.ExpiresAtMs = old.ExpiresAtMs
 	return a.generateAtHub(ctx, record, old.Permissions, rotation)
@@ -82,13 +82,13 @@ func (a *Admin) generateAtHub(ctx context.Context, record tenancy.KeyRecord, per
 	}
 	account, ok := a.config.Machine.Registry().Account(record.Tenant)
 	if !ok || !a.config.Control.Owns(account) {
-		return Issued{}, 0, refusal.New(refusal.Conflict, "Tenant %s belongs to no user of HiveHub: create a key of Nexus for it", record.Tenant)
+		return Issued{}, 0, apierror.New(apierror.Conflict, "Tenant %s belongs to no user of HiveHub: create a key of Nexus for it", record.Tenant)
 	}
 	order := hivehub.KeyOrder{Name: record.Name, Permissions: permissions, ExpiresAtMs: record.ExpiresAtMs}
 	asked := time.Now()
 	atHub, text, err := a.config.Control.GenerateKey(ctx, order)
 	if mayHaveArrived(err) {
-		return Issued{}, 0, refusal.New(refusal.UnknownOutcome,
+		return Issued{}, 0, apierror.New(apierror.UnknownOutcome,
 			"No key was stored, but HiveHub may have generated one that nobody has received. Revoke it there by its name: %s", err)
 	}
 	if err != nil {
@@ -106,11 +106,11 @@ func (a *Admin) generateAtHub(ctx context.Context, record tenancy.KeyRecord, per
 func (a *Admin) storeHubKey(ctx context.Context, record tenancy.KeyRecord, atHub *hivehub.AccessKey, text tenancy.Secret, rotation *command.Rotation) (Issued, uint64, error) {
 	parsed, ok := tenancy.ParseHubKey(text.Reveal())
 	if !ok || oauth.IsToken(text.Reveal()) {
-		return Issued{}, 0, refusal.New(refusal.Conflict,
+		return Issued{}, 0, apierror.New(apierror.Conflict,
 			"HiveHub's key cannot be used: it must be 16 to 512 visible ASCII characters, and look like neither a key of Nexus nor an OAuth token")
 	}
 	if record.ExpiresAtMs != 0 && (atHub.ExpiresAtMs == 0 || atHub.ExpiresAtMs > record.ExpiresAtMs+time.Second.Milliseconds()) {
-		return Issued{}, 0, refusal.New(refusal.Conflict, "HiveHub generated a key that ends later than requested, so it was not stored")
+		return Issued{}, 0, apierror.New(apierror.Conflict, "HiveHub generated a key that ends later than requested, so it was not stored")
 	}
 	record.ID, record.SecretSHA256 = parsed.ID, parsed.SecretHash
 	record.AllowedFunctions, record.ExpiresAtMs = atHub.Functions(), atHub.ExpiresAtMs
@@ -127,15 +127,15 @@ func mayHaveArrived(err error) bool {
 // hubRefusal explains a failed call about a key.
 func hubRefusal(err error) error {
 	if errors.Is(err, hivehub.ErrAuthentication) {
-		return refusal.New(refusal.Conflict, "HiveHub does not accept the cluster's service key, so no key was stored: %s", err)
+		return apierror.New(apierror.Conflict, "HiveHub does not accept the cluster's service key, so no key was stored: %s", err)
 	}
 	if errors.Is(err, hivehub.ErrNotFound) {
-		return refusal.New(refusal.Conflict, "HiveHub answered 404: it has deleted the key, or lacks the route, so no key was stored: %s", err)
+		return apierror.New(apierror.Conflict, "HiveHub answered 404: it has deleted the key, or lacks the route, so no key was stored: %s", err)
 	}
 	if errors.Is(err, hivehub.ErrBadRequest) || errors.Is(err, hivehub.ErrValidation) || errors.Is(err, hivehub.ErrQuotaExceeded) {
-		return refusal.New(refusal.Conflict, "HiveHub refused the key: %s", err)
+		return apierror.New(apierror.Conflict, "HiveHub refused the key: %s", err)
 	}
-	return refusal.New(refusal.NotReady, "HiveHub did not answer, so no key was stored: %s", err)
+	return apierror.New(apierror.NotReady, "HiveHub did not answer, so no key was stored: %s", err)
 }
 
 // tellHub passes the end of a key on to HiveHub, if the hub generated it. The poller does so after a grace period.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -28,7 +28,7 @@ func (a *Admin) revokeSpareKey(ctx context.Context, p tenancy.Principal, id stri
 			own, known := a.config.Machine.Registry().Key(other.ID)
 			return known && other.ID != id && a.createsKeys(own)
 		}) {
-			return tenancy.KeyRecord{}, 0, refusal.New(refusal.Conflict,
+			return tenancy.KeyRecord{}, 0, apierror.New(apierror.Conflict,
 				"Key %s is the last operator key that can create keys: rotate it, create another one first, or revoke it with --force (?force=true)", id)
 		}
 	}

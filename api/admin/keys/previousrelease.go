@@ -1,7 +1,7 @@
 package keys
 
 import (
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 )
 
@@ -13,5 +13,5 @@ func (a *Admin) RefuseEarlierImport(id string) error {
 	if id != importProbe || a.config.Machine.FeatureLevel() < command.LevelIdentities {
 		return nil
 	}
-	return refusal.New(refusal.Conflict, "Imports and restores of a tenant need the nexus command of release 0.24.0 or later, which says whose file it is")
+	return apierror.New(apierror.Conflict, "Imports and restores of a tenant need the nexus command of release 0.24.0 or later, which says whose file it is")
 }

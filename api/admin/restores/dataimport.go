@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
@@ -35,9 +35,9 @@ func (a *Admin) findTarget(id tenancy.ID, r *TenantImport) (*tenancy.Account, er
 	case tenancy.IdentityOf(target) == tenancy.IdentityOf(file):
 		return target, nil
 	case target.UserID != "" && file.UserID != "":
-		return nil, refusal.New(refusal.AlreadyExists, "The file is that of HiveHub's user %s, and tenant %s belongs to user %s", file.UserID, id, target.UserID)
+		return nil, apierror.New(apierror.AlreadyExists, "The file is that of HiveHub's user %s, and tenant %s belongs to user %s", file.UserID, id, target.UserID)
 	case !r.FromOtherTenant:
-		return nil, refusal.New(refusal.BadRequest, "The file is that of another tenant (%q) than %s (%q). If the keys of %[2]s may read its data, add --from-other-tenant", file.Name, id, target.Name)
+		return nil, apierror.New(apierror.BadRequest, "The file is that of another tenant (%q) than %s (%q). If the keys of %[2]s may read its data, add --from-other-tenant", file.Name, id, target.Name)
 	}
 	return target, nil
 }
@@ -48,7 +48,7 @@ func (a *Admin) RefuseUnadmitted(id ID) error {
 	if set == nil || set.Retained() || set.Copy || a.config.Machine.FeatureLevel() < command.LevelIdentities {
 		return nil
 	}
-	return refusal.New(refusal.Conflict, `Restore %d is only prepared: "nexus tenant import" of release 0.24.0 or later finishes it, after comparing its file with the tenant`, set.ID)
+	return apierror.New(apierror.Conflict, `Restore %d is only prepared: "nexus tenant import" of release 0.24.0 or later finishes it, after comparing its file with the tenant`, set.ID)
 }
 
 // guardEmpty returns the versions of a tenant's databases if a swap would erase nothing of them.
@@ -61,7 +61,7 @@ func (a *Admin) guardEmpty(id tenancy.ID, r *TenantImport) (*command.SwapGuard, 
 		}
 		inFile := slices.ContainsFunc(r.Plan.Databases, func(d command.RestoreDatabase) bool { return d.Name == live.Name })
 		if !inFile || meta.Digest != (graph.Digest{}) {
-			return nil, refusal.New(refusal.AlreadyExists, "Tenant %s is not empty, as it uses its database %q: --replace replaces its data, and keeps that for an undo", id, live.Name)
+			return nil, apierror.New(apierror.AlreadyExists, "Tenant %s is not empty, as it uses its database %q: --replace replaces its data, and keeps that for an undo", id, live.Name)
 		}
 		guard.Replaces = append(guard.Replaces, command.DatabaseVersion{Number: live.Number, Stamp: meta.Stamp})
 	}
@@ -71,7 +71,7 @@ func (a *Admin) guardEmpty(id tenancy.ID, r *TenantImport) (*command.SwapGuard, 
 
 func (a *Admin) beginData(ctx context.Context, p tenancy.Principal, r *TenantImport) (Begun, uint64, error) {
 	if r.Name != "" || r.NewKeys || len(r.Keys) > 0 || !r.Replace && r.Plan.Only != "" {
-		return Begun{}, 0, refusal.New(refusal.BadRequest, "An import into an existing tenant brings no name and no keys, and replaces one database only with --replace")
+		return Begun{}, 0, apierror.New(apierror.BadRequest, "An import into an existing tenant brings no name and no keys, and replaces one database only with --replace")
 	}
 	id, err := a.config.Importer.FindTarget(ctx, r.Source)
 	if err == nil {

@@ -1,7 +1,7 @@
 package restores
 
 import (
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -13,7 +13,7 @@ import (
 // guardOf compares the live database that a set replaces with a digest, and returns the version that Apply must still find.
 func (a *Admin) guardOf(tenant tenancy.ID, set *fsm.DatabaseSet, digest graph.Digest) (*command.SwapGuard, error) {
 	if set.Only == "" {
-		return nil, refusal.New(refusal.BadRequest, "Restore %d replaces all databases, and if_digest is for a restore of one", set.ID)
+		return nil, apierror.New(apierror.BadRequest, "Restore %d replaces all databases, and if_digest is for a restore of one", set.ID)
 	}
 	guard, has := &command.SwapGuard{}, graph.Digest{}
 	if live, exists := a.config.Machine.Registry().Database(tenant, set.Only); exists {

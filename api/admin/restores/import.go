@@ -5,11 +5,11 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/copypiece"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -34,7 +34,7 @@ func EncodeImportPiece(piece *ImportPiece) ([]byte, error) { return wire.Marshal
 func DecodeImportPiece(encoded []byte) (*ImportPiece, error) {
 	piece := new(ImportPiece)
 	if err := wire.Unmarshal(encoded, piece); err != nil {
-		return nil, refusal.New(refusal.BadRequest, "The body is not a valid chunk of a database copy: %s", err)
+		return nil, apierror.New(apierror.BadRequest, "The body is not a valid chunk of a database copy: %s", err)
 	}
 	return piece, nil
 }
@@ -158,24 +158,24 @@ func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error 
 	case copypiece.Applied(on, piece.Before, piece.After, piece.Changes):
 		return nil
 	case has != piece.Before && has == (graph.Digest{}):
-		return refusal.New(refusal.Conflict, "The database is empty: start the import with its first chunk")
+		return apierror.New(apierror.Conflict, "The database is empty: start the import with its first chunk")
 	case has != piece.Before:
-		return refusal.New(refusal.AlreadyExists, "The database contains data that this import did not write (digest %s): import into an empty database", has)
+		return apierror.New(apierror.AlreadyExists, "The database contains data that this import did not write (digest %s): import into an empty database", has)
 	}
 	var limit *graph.LimitError
 	switch err := draft.ReplayCopy(piece.Changes); {
 	case errors.Is(err, graph.ErrBuilding), errors.As(err, &limit), err != nil && draft.HandOutFailed():
 		return err
 	case err != nil:
-		return refusal.New(refusal.BadRequest, "The chunk cannot be applied: %s", err)
+		return apierror.New(apierror.BadRequest, "The chunk cannot be applied: %s", err)
 	}
 	switch made := draft.Graph().Meta().Digest; {
 	case made == piece.After:
 		return nil
 	case has == (graph.Digest{}) && on.Meta().NextSchema > 0:
-		return refusal.New(refusal.AlreadyExists,
+		return apierror.New(apierror.AlreadyExists,
 			"The database has had indexes or constraints, so those of the copy cannot keep their ids: import into a new database, or restore with --replace")
 	default:
-		return refusal.New(refusal.BadRequest, "The chunk results in digest %s instead of %s: it was corrupted in transit", made, piece.After)
+		return apierror.New(apierror.BadRequest, "The chunk results in digest %s instead of %s: it was corrupted in transit", made, piece.After)
 	}
 }

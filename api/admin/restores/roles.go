@@ -1,7 +1,7 @@
 package restores
 
 import (
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -17,7 +17,7 @@ func (a *Admin) refuseEarlyRoles(draft *graph.Draft) error {
 func refuseActiveRoles(before *graph.Graph, draft *graph.Draft) error {
 	for name, record := range graph.RolesIn(graph.StateOf(draft.View())) {
 		if record.Active() && record != graph.RoleIn(graph.StateOf(before), name) {
-			return refusal.New(refusal.BadRequest, "The chunk has the data role %q, which must be paused in a copy", name)
+			return apierror.New(apierror.BadRequest, "The chunk has the data role %q, which must be paused in a copy", name)
 		}
 	}
 	return nil

@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -96,7 +96,7 @@ func (a *Admin) preparedPlace(id ID, name string) (fsm.Place, error) {
 	case set == nil, set.Copy && !set.Retained():
 		return fsm.Place{}, fsm.ErrSetUnknown
 	case set.Retained():
-		return fsm.Place{}, refusal.New(refusal.BadRequest, "Restore %d holds replaced databases, which cannot be changed", set.ID)
+		return fsm.Place{}, apierror.New(apierror.BadRequest, "Restore %d holds replaced databases, which cannot be changed", set.ID)
 	}
 	name = tenancy.CanonicalDatabase(name)
 	for _, m := range set.Members {
@@ -105,7 +105,7 @@ func (a *Admin) preparedPlace(id ID, name string) (fsm.Place, error) {
 			return place, nil
 		}
 	}
-	return fsm.Place{}, refusal.New(refusal.NotFound, "Restore %d has no database %q", set.ID, name)
+	return fsm.Place{}, apierror.New(apierror.NotFound, "Restore %d has no database %q", set.ID, name)
 }
 
 func (a *Admin) fillRestore(ctx context.Context, _ tenancy.Principal, in Piece) (ImportState, uint64, error) {
@@ -132,7 +132,7 @@ func explainRestoreMemory(err error) error {
 	if !ok {
 		return err
 	}
-	refused := refusal.New(refusal.StorageQuotaExceeded,
+	refused := apierror.New(apierror.StorageQuotaExceeded,
 		"The restored data does not fit into the leader's memory.budget of %d bytes beside the tenant's live databases", big.BudgetBytes)
 	refused.Hint = "nothing was replaced: raise memory.budget on the nodes, or restore one database at a time with --database"
 	refused.Quota, refused.Limit, refused.Used = string(tenancy.QuotaResidentBytes), big.BudgetBytes, big.SizeBytes
@@ -176,7 +176,7 @@ func (a *Admin) verifySet(ctx context.Context, tenant tenancy.ID, set *fsm.Datab
 		pinned.Release()
 		if meta.Digest != m.Digest {
 			database, _ := a.config.Machine.Registry().DatabaseAt(fsm.Place{Tenant: tenant, Database: m.Number})
-			return nil, refusal.New(refusal.BadRequest, "Restore %d is incomplete: its database %q has the digest %s instead of %s. Run the restore again",
+			return nil, apierror.New(apierror.BadRequest, "Restore %d is incomplete: its database %q has the digest %s instead of %s. Run the restore again",
 				set.ID, database.Name, meta.Digest, m.Digest)
 		}
 		stamps = append(stamps, meta.Stamp)

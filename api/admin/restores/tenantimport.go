@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -53,7 +53,7 @@ func EncodeTenantImport(r *TenantImport) ([]byte, error) { return wire.Marshal(r
 func DecodeTenantImport(encoded []byte) (*TenantImport, error) {
 	r := new(TenantImport)
 	if err := wire.Unmarshal(encoded, r); err != nil {
-		return nil, refusal.New(refusal.BadRequest, "The body is not a valid request to import a tenant: %s", err)
+		return nil, apierror.New(apierror.BadRequest, "The body is not a valid request to import a tenant: %s", err)
 	}
 	r.Named = r.Name != ""
 	return r, nil
@@ -128,7 +128,7 @@ func (a *Admin) WorkingKeys(id tenancy.ID) []tenancy.KeyRecord {
 func (r *TenantImport) fileAccount() (*tenancy.Account, error) {
 	file, err := tenancy.DecodeAccount(r.Account)
 	if err != nil || tenancy.IdentityOf(file) == "" || file.Status == tenancy.StatusDeleted {
-		return nil, refusal.New(refusal.BadRequest, "The account of the import is not that of a tenant")
+		return nil, apierror.New(apierror.BadRequest, "The account of the import is not that of a tenant")
 	}
 	return file, nil
 }
@@ -140,13 +140,13 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 		return nil, err
 	}
 	if r.Replace || r.FromOtherTenant || r.Plan.Only != "" || r.NewKeys && !r.SameTenant {
-		return nil, refusal.New(refusal.BadRequest, "An import is a copy, the same tenant, or only data")
+		return nil, apierror.New(apierror.BadRequest, "An import is a copy, the same tenant, or only data")
 	}
 	if r.Nonce == (tenancy.Route{}) {
-		return nil, refusal.New(refusal.BadRequest, "The import has no nonce")
+		return nil, apierror.New(apierror.BadRequest, "The import has no nonce")
 	}
 	if len(r.Keys) > command.MaxImportedKeys {
-		return nil, refusal.New(refusal.PayloadTooLarge, "An import may have %d keys that work, and this one has %d: "+
+		return nil, apierror.New(apierror.PayloadTooLarge, "An import may have %d keys that work, and this one has %d: "+
 			"create a tenant, and give it the data with --into and --from-other-tenant", command.MaxImportedKeys, len(r.Keys))
 	}
 	admission := &command.Admission{Nonce: r.Nonce, Account: *file, KeepsName: r.SameTenant && r.Name == "", EndsKeys: r.NewKeys}
@@ -169,12 +169,12 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 	}
 	account.Name = cmp.Or(r.Name, account.Name)
 	if err := tenancy.CheckAccountName(account.Name); err != nil {
-		return nil, refusal.New(refusal.BadRequest, "%s: --name chooses another", err)
+		return nil, apierror.New(apierror.BadRequest, "%s: --name chooses another", err)
 	}
 	for _, encoded := range r.Keys {
 		key, err := tenancy.DecodeKeyRecord(encoded)
 		if err != nil || key.Role != tenancy.RoleTenant || key.Narrowing.Parent != "" {
-			return nil, refusal.New(refusal.BadRequest, "A key of the import is not a valid record of a tenant's API key")
+			return nil, apierror.New(apierror.BadRequest, "A key of the import is not a valid record of a tenant's API key")
 		}
 		admission.Keys = append(admission.Keys, *key)
 	}
@@ -186,7 +186,7 @@ func (a *Admin) holdsOf(r *TenantImport) ([]tenancy.Fact, error) {
 	var record tenancy.Record
 	for _, hold := range r.Holds {
 		if hold.Ended || hold.Kind != tenancy.FactSuspension && hold.Kind != tenancy.FactHubSuspension {
-			return nil, refusal.New(refusal.BadRequest, "A hold of the import is not a suspension")
+			return nil, apierror.New(apierror.BadRequest, "A hold of the import is not a suspension")
 		}
 		if !r.SameTenant {
 			hold.Kind = tenancy.FactSuspension
@@ -280,13 +280,13 @@ func (a *Admin) confirmUser(ctx context.Context, r *TenantImport, ok *allowed) (
 	case user == "", a.config.Control == nil && (ok.grant.Known || r.NewKeys):
 		return nil
 	case a.config.Control == nil:
-		return refusal.New(refusal.BadRequest, "The tenant is that of HiveHub's user %s, and this cluster has no hub that could revoke its keys: add --new-keys", user)
+		return apierror.New(apierror.BadRequest, "The tenant is that of HiveHub's user %s, and this cluster has no hub that could revoke its keys: add --new-keys", user)
 	}
 	ok.HubStatus, ok.Keys, ok.recordUser, err = a.config.Control.ConfirmImport(ctx, user, ok.Keys)
 	if errors.Is(err, control.ErrUnknownUser) {
-		return refusal.New(refusal.NotFound, "HiveHub does not know the user %s: --name makes a copy without a user", user)
+		return apierror.New(apierror.NotFound, "HiveHub does not know the user %s: --name makes a copy without a user", user)
 	} else if err != nil {
-		return refusal.New(refusal.NotReady, "%s", err)
+		return apierror.New(apierror.NotReady, "%s", err)
 	}
 	return nil
 }
@@ -332,7 +332,7 @@ func (a *Admin) admitImport(ctx context.Context, _ tenancy.Principal, c Completi
 		return Admitted{}, 0, fsm.ErrSetUnknown
 	}
 	if account.Admission != fsm.AdmissionNumber(c.Request.Nonce) { // two commands can fill one import
-		return Admitted{}, 0, refusal.New(refusal.AlreadyExists, "Another command has finished this import, as tenant %s with the name %q. "+
+		return Admitted{}, 0, apierror.New(apierror.AlreadyExists, "Another command has finished this import, as tenant %s with the name %q. "+
 			"The keys, revocations and suspensions of this command were not applied", id, account.Name)
 	}
 	return Admitted{Account: *account}, a.config.Machine.Applied(), nil
@@ -348,7 +348,7 @@ func (a *Admin) admitOpen(ctx context.Context, r *TenantImport, open fsm.OpenImp
 		return err
 	}
 	if ok.grant.Tenant != open.Tenant {
-		return refusal.New(refusal.AlreadyExists, "The file's tenant is not tenant %s: run the import again", open.Tenant)
+		return apierror.New(apierror.AlreadyExists, "The file's tenant is not tenant %s: run the import again", open.Tenant)
 	}
 	ok.Account.ID, ok.Issued, ok.Version = open.Tenant, ok.grant.Issued, r.Version
 	if err := a.config.Importer.Admit(ctx, &command.AdmitTenant{Admission: *ok.Admission, Set: open.Set.ID, Verified: verified}); err != nil {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/plans"
@@ -13,7 +14,6 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -37,7 +37,7 @@ type Config struct {
 	Settings tenancy.Settings
 }
 
-// Admin serves requests about tenants on any node. It is safe for concurrent use, and its errors are *refusal.Error.
+// Admin serves requests about tenants on any node. It is safe for concurrent use, and its errors are *apierror.Error.
 type Admin struct {
 	config Config
 
@@ -91,14 +91,14 @@ func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string)
 	if err != nil {
 		return nil, a.config.Gate.Explain(err)
 	}
-	if present, lost := a.explainLost(last.Tenant, refusal.Conflict); present == name {
+	if present, lost := a.explainLost(last.Tenant, apierror.Conflict); present == name {
 		return nil, lost
 	}
 	return nil, nil
 }
 
 // explainLost returns the name of a lost tenant, and the error that says what became of it. For any other tenant it returns neither.
-func (a *Admin) explainLost(id tenancy.ID, code refusal.Code) (name string, _ error) {
+func (a *Admin) explainLost(id tenancy.ID, code apierror.Code) (name string, _ error) {
 	record, lost, err := a.config.Cells.LostRecord(id)
 	if err != nil {
 		return "", a.config.Gate.Explain(err)
@@ -107,7 +107,7 @@ func (a *Admin) explainLost(id tenancy.ID, code refusal.Code) (name string, _ er
 		return "", nil
 	}
 	last, _ := record.Name()
-	return last.Name, refusal.New(code, `Tenant %s (%q) is lost. Bring it back with "nexus tenant import FILE --tenant id:%[1]s --same-tenant", or give it up with "nexus tenant delete id:%[1]s --yes"`, id, last.Name)
+	return last.Name, apierror.New(code, `Tenant %s (%q) is lost. Bring it back with "nexus tenant import FILE --tenant id:%[1]s --same-tenant", or give it up with "nexus tenant delete id:%[1]s --yes"`, id, last.Name)
 }
 
 // Elsewhere yields the tenants that this cell knows but does not own. Call it after one of the lists, which checks the permission.
@@ -141,7 +141,7 @@ func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenanc
 	account, err := admission.FindTenant(registry, id)
 	if err != nil {
 		parsed, _ := tenancy.ParseID(id) // zero if it is none
-		if _, lost := a.explainLost(parsed, refusal.NotFound); lost != nil {
+		if _, lost := a.explainLost(parsed, apierror.NotFound); lost != nil {
 			return tenancy.Account{}, lost
 		}
 		return tenancy.Account{}, a.config.Gate.Explain(err)
@@ -152,7 +152,7 @@ func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenanc
 // GetFormer is Get, but also returns a deleted tenant, as long as the cluster has its record.
 func (a *Admin) GetFormer(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
 	account, err := a.Get(ctx, p, id)
-	if parsed, malformed := tenancy.ParseID(id); malformed == nil && refusal.CodeOf(err) == refusal.NotFound {
+	if parsed, malformed := tenancy.ParseID(id); malformed == nil && apierror.CodeOf(err) == apierror.NotFound {
 		if former, known := a.config.Machine.Registry().FormerAccount(parsed); known && tenancy.IdentityOf(former) != "" {
 			return *former, nil
 		}

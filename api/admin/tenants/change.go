@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -72,14 +72,14 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 		}
 	}
 	if change.Status != nil && *change.Status == tenancy.StatusActive && !a.hubAllowsActive(ctx, account) {
-		return tenancy.Account{}, 0, refusal.New(refusal.Conflict, "Tenant %s is suspended by HiveHub: resume it there", account.ID)
+		return tenancy.Account{}, 0, apierror.New(apierror.Conflict, "Tenant %s is suspended by HiveHub: resume it there", account.ID)
 	}
 	if change.Status != nil && !slices.Contains([]tenancy.AccountStatus{tenancy.StatusActive, tenancy.StatusSuspended}, *change.Status) {
-		return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "status must be active or suspended, not %q", string(*change.Status))
+		return tenancy.Account{}, 0, apierror.New(apierror.BadRequest, "status must be active or suspended, not %q", string(*change.Status))
 	}
 	if change.Name != nil {
 		if err := tenancy.CheckAccountName(*change.Name); err != nil {
-			return tenancy.Account{}, 0, refusal.New(refusal.BadRequest, "%s", err)
+			return tenancy.Account{}, 0, apierror.New(apierror.BadRequest, "%s", err)
 		}
 	}
 	c, err := change.command(account, a.config.Catalog.Table())
@@ -121,7 +121,7 @@ func (a *Admin) guardIDForm(ctx context.Context, account *tenancy.Account, form 
 	if form == nil || *form == account.Cypher {
 		return change(ctx)
 	}
-	refused := refusal.New(refusal.Conflict,
+	refused := apierror.New(apierror.Conflict,
 		"Tenant %s has nodes, in its databases or in replaced data that can be brought back, so its setting cypher stays %s: "+
 			"element ids that were stored as text would no longer match", account.ID, account.Cypher)
 	refused.Hint = `if its databases are empty, "nexus tenant restores ls" lists the replaced data, and "nexus tenant restores discard" deletes it`
@@ -169,9 +169,9 @@ func (c *Change) command(account *tenancy.Account, table tenancy.PlanTable) (*co
 	if c.ResetLimits != nil {
 		set := *cmp.Or(c.Limits, &tenancy.Limits{})
 		if rest, err := set.Without(*c.ResetLimits); err != nil {
-			return nil, refusal.New(refusal.BadRequest, "reset_limits: %s", err)
+			return nil, apierror.New(apierror.BadRequest, "reset_limits: %s", err)
 		} else if rest != set {
-			return nil, refusal.New(refusal.BadRequest, "A limit cannot be both in limits and in reset_limits")
+			return nil, apierror.New(apierror.BadRequest, "A limit cannot be both in limits and in reset_limits")
 		}
 		change.Reset = &command.LimitReset{Names: slices.Compact(slices.Sorted(slices.Values(*c.ResetLimits))), Plan: command.PlanLimits(plan)}
 	}

@@ -3,9 +3,9 @@ package tenants
 import (
 	"context"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -64,7 +64,7 @@ func (a *Admin) checkTenantSpec(spec Spec) error {
 		return err
 	}
 	if err := tenancy.CheckAccountName(spec.Name); err != nil {
-		return refusal.New(refusal.BadRequest, "%s", err)
+		return apierror.New(apierror.BadRequest, "%s", err)
 	}
 	return nil
 }

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -20,19 +20,19 @@ func (a *Admin) checkNewTenant(userID string) error {
 	case a.config.Control == nil:
 		return nil
 	case userID != "":
-		return refusal.New(refusal.Conflict, "HiveHub creates the tenants of its users: leave out user_id")
+		return apierror.New(apierror.Conflict, "HiveHub creates the tenants of its users: leave out user_id")
 	case !a.config.Control.NewTenants():
-		return refusal.New(refusal.ControlPlaneExpired, "HiveHub is unreachable: tenants cannot be created until contact is restored")
+		return apierror.New(apierror.ControlPlaneExpired, "HiveHub is unreachable: tenants cannot be created until contact is restored")
 	}
 	return nil
 }
 
 func checkHubTenantSpec(spec Spec) error {
 	if spec.Plan != "" || spec.Limits != (tenancy.Limits{}) {
-		return refusal.New(refusal.Conflict, `HiveHub decides the plan and limits of its users: leave them out. Afterwards "nexus tenant set" can change what it does not send`)
+		return apierror.New(apierror.Conflict, `HiveHub decides the plan and limits of its users: leave them out. Afterwards "nexus tenant set" can change what it does not send`)
 	}
 	if err := cmp.Or(tenancy.CheckAccountName(spec.Name), hivehub.CheckPublishedUserID(spec.UserID)); err != nil {
-		return refusal.New(refusal.BadRequest, "%s", err)
+		return apierror.New(apierror.BadRequest, "%s", err)
 	}
 	return nil
 }
@@ -40,14 +40,14 @@ func checkHubTenantSpec(spec Spec) error {
 // createHubTenant creates the tenant of a user whom the hub confirms, in the published contract.
 func (a *Admin) createHubTenant(ctx context.Context, spec Spec) (none tenancy.Account, _ uint64, _ error) {
 	if tenant := a.config.Machine.Hub().Tenant(spec.UserID); !tenant.IsZero() {
-		return none, 0, refusal.New(refusal.AlreadyExists, "User %s already has the tenant %s", spec.UserID, tenant)
+		return none, 0, apierror.New(apierror.AlreadyExists, "User %s already has the tenant %s", spec.UserID, tenant)
 	}
 	row, record, err := a.config.Control.ConfirmUser(ctx, spec.UserID)
 	switch {
 	case errors.Is(err, control.ErrUnknownUser):
-		return none, 0, refusal.New(refusal.NotFound, "HiveHub does not know the user %s", spec.UserID)
+		return none, 0, apierror.New(apierror.NotFound, "HiveHub does not know the user %s", spec.UserID)
 	case errors.Is(err, control.ErrNotAsked):
-		return none, 0, refusal.New(refusal.NotReady, "%s", err)
+		return none, 0, apierror.New(apierror.NotReady, "%s", err)
 	case err != nil:
 		return none, 0, err
 	}
@@ -68,7 +68,7 @@ func (a *Admin) checkNotHubs(account *tenancy.Account, what string) error {
 	if a.config.Control == nil || !a.config.Control.Owns(account) {
 		return nil
 	}
-	return refusal.New(refusal.Conflict, "Tenant %s belongs to a HiveHub user: %s at HiveHub", account.ID, what)
+	return apierror.New(apierror.Conflict, "Tenant %s belongs to a HiveHub user: %s at HiveHub", account.ID, what)
 }
 
 // checkLeftOpen refuses a change of limits that HiveHub sends. In the extended contract it decides all of them, and the plan.
@@ -79,7 +79,7 @@ func (a *Admin) checkLeftOpen(account *tenancy.Account, change Change) error {
 	row, _ := a.config.Machine.Hub().User(account.UserID)
 	for _, name := range append(cmp.Or(change.Limits, &tenancy.Limits{}).Names(), *cmp.Or(change.ResetLimits, new([]string))...) {
 		if slices.Contains(row.Explicit.Names(), name) {
-			return refusal.New(refusal.Conflict, "HiveHub sends %s for tenant %s: change it there", name, account.ID)
+			return apierror.New(apierror.Conflict, "HiveHub sends %s for tenant %s: change it there", name, account.ID)
 		}
 	}
 	return nil

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -72,7 +72,7 @@ func (a *Admin) Change(ctx context.Context, change Change) (Status, error) {
 			s.CapacityBytes = min(*change.CapacityBytes, tenancy.MaxLimit)
 		}
 		if err := tenancy.CheckCell(s.Name, s.Labels); err != nil {
-			return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+			return apierror.New(apierror.BadRequest, "%s", apierror.Sentence(err.Error()))
 		}
 		if change.Draining == nil {
 			return nil
@@ -98,18 +98,18 @@ func (a *Admin) Remove(ctx context.Context, r Removal) (Status, error) {
 	return a.replace(ctx, r.Name, func(s *Status) error {
 		switch {
 		case s.ID == tenancy.HomeCell:
-			return refusal.New(refusal.Conflict, "The home keeps the directory, and cannot be removed")
+			return apierror.New(apierror.Conflict, "The home keeps the directory, and cannot be removed")
 		case r.Force:
 		case s.Report != nil && s.Report.LostCount+s.Report.DivergedCount > 0:
-			return refusal.New(refusal.Conflict, `Cell %s has lost tenants or diverged copies: see "nexus doctor"`, s.Name)
+			return apierror.New(apierror.Conflict, `Cell %s has lost tenants or diverged copies: see "nexus doctor"`, s.Name)
 		case s.Silent():
-			return refusal.New(refusal.Conflict, "Cell %s does not report, so it may have tenants; with --force they are lost until you import them", s.Name)
+			return apierror.New(apierror.Conflict, "Cell %s does not report, so it may have tenants; with --force they are lost until you import them", s.Name)
 		case s.State != tenancy.CellDraining || s.Report.Revision < s.Revision:
-			return refusal.New(refusal.Conflict, `Cell %s takes tenants: run "nexus cell drain %[1]s" first`, s.Name)
+			return apierror.New(apierror.Conflict, `Cell %s takes tenants: run "nexus cell drain %[1]s" first`, s.Name)
 		case s.Report.Retained > 0:
-			return refusal.New(refusal.Conflict, `Cell %s is not empty yet: it retains the data of %d deleted users; see "nexus cell moves"`, s.Name, s.Report.Retained)
+			return apierror.New(apierror.Conflict, `Cell %s is not empty yet: it retains the data of %d deleted users; see "nexus cell moves"`, s.Name, s.Report.Retained)
 		case s.Report.Tenants+s.Report.Moving+s.Report.Unreported > 0:
-			return refusal.New(refusal.Conflict, "Cell %s is not empty yet: %d tenants, %d moves and %d usage reports for HiveHub are left",
+			return apierror.New(apierror.Conflict, "Cell %s is not empty yet: %d tenants, %d moves and %d usage reports for HiveHub are left",
 				s.Name, s.Report.Tenants, s.Report.Moving, s.Report.Unreported)
 		}
 		s.State = tenancy.CellRemoved
@@ -155,15 +155,15 @@ func (a *Admin) Leave(ctx context.Context, force bool) (struct{}, error) {
 	self, _ := cells.Cell(cells.Self)
 	others := slices.ContainsFunc(cells.All(), func(c *tenancy.Cell) bool { return c != self && c.State != tenancy.CellRemoved })
 	if !force && others && self.State != tenancy.CellRemoved {
-		return struct{}{}, refusal.New(refusal.Conflict, "Cell %s is a part of its service: drain and remove it first, or use --force for a restored copy that must not join", self.Name)
+		return struct{}{}, apierror.New(apierror.Conflict, "Cell %s is a part of its service: drain and remove it first, or use --force for a restored copy that must not join", self.Name)
 	}
 	if lost, _ := cells.Lost(1); !force && len(lost) > 0 {
-		return struct{}{}, refusal.New(refusal.Conflict, "Cell %s has lost tenants, such as %s: restore them first, or give them up with --force", self.Name, lost[0])
+		return struct{}{}, apierror.New(apierror.Conflict, "Cell %s has lost tenants, such as %s: restore them first, or give them up with --force", self.Name, lost[0])
 	}
 	if lost, _, err := a.Machine.Directory().Stranded(1); err != nil {
 		return struct{}{}, err
 	} else if !force && len(lost) > 0 {
-		return struct{}{}, refusal.New(refusal.Conflict, "Removed cells have lost tenants, such as %s: restore them first, or give them up with --force", lost[0])
+		return struct{}{}, apierror.New(apierror.Conflict, "Removed cells have lost tenants, such as %s: restore them first, or give them up with --force", lost[0])
 	}
 	_, err := a.propose(ctx, &command.SetCells{Membership: &command.Membership{}})
 	return struct{}{}, err

@@ -3,7 +3,7 @@ package cells
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -68,7 +68,7 @@ func (d *directory) announce(ctx context.Context, from tenancy.CellID, a announc
 	case err != nil:
 		return none, err
 	case c.Facts == nil || len(c.Facts.Tenants) != len(c.Publications) || a.Claim != "" && len(c.Publications) != 1:
-		return none, refusal.New(refusal.BadRequest, "The facts or the claim of another cell do not match its publications")
+		return none, apierror.New(apierror.BadRequest, "The facts or the claim of another cell do not match its publications")
 	case a.Claim != "":
 		return none, d.claim(ctx, &a, c)
 	}
@@ -99,7 +99,7 @@ func (d *directory) claim(ctx context.Context, a *announcement, c *command.Publi
 	case err != nil, holder == news.Tenant:
 		return err
 	case holder.IsZero():
-		return refusal.New(refusal.NotReady, "The directory has newer news of tenant %s than its cell: try again", news.Tenant)
+		return apierror.New(apierror.NotReady, "The directory has newer news of tenant %s than its cell: try again", news.Tenant)
 	}
 	return fsm.ErrTenantExists
 }

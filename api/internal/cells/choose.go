@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -188,14 +188,14 @@ func (w *wish) allows(cell *tenancy.Cell) bool {
 func (w *wish) refusal(silent bool) error {
 	switch {
 	case silent:
-		return refusal.New(refusal.NotReady, "No cell that could take the tenant reports to the home")
+		return apierror.New(apierror.NotReady, "No cell that could take the tenant reports to the home")
 	case w.required != "" && w.from != nil:
-		return refusal.New(refusal.NotFound, "No other open cell has the name or label %.200q", w.required)
+		return apierror.New(apierror.NotFound, "No other open cell has the name or label %.200q", w.required)
 	case w.required != "":
-		return refusal.New(refusal.NotFound, "No open cell has the name or label %.200q", w.required)
+		return apierror.New(apierror.NotFound, "No open cell has the name or label %.200q", w.required)
 	case w.from != nil:
-		return refusal.New(refusal.NotFound, "No other open cell is like %s (labels: %s; dedicated: %t): name one", w.from.Name,
+		return apierror.New(apierror.NotFound, "No other open cell is like %s (labels: %s; dedicated: %t): name one", w.from.Name,
 			cmp.Or(strings.Join(w.from.Labels, ", "), "none"), w.from.Dedicated)
 	}
-	return refusal.New(refusal.NotFound, "No cell takes new tenants: all are draining or dedicated")
+	return apierror.New(apierror.NotFound, "No cell takes new tenants: all are draining or dedicated")
 }

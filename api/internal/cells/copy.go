@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/lane"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -229,7 +229,7 @@ func (a *attempt) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
-	return refusal.New(refusal.Overloaded, "The tenant writes faster than the target can follow")
+	return apierror.New(apierror.Overloaded, "The tenant writes faster than the target can follow")
 }
 
 // sendChanges sends what the tap has collected.
@@ -243,7 +243,7 @@ func (a *attempt) sendChanges(ctx context.Context) error {
 	}
 	registry, ofRestore := a.Machine.Registry(), func(s fsm.DatabaseSet) bool { return !s.Copy }
 	if !slices.Equal(movingDatabases(registry, a.to.Tenant), a.databases) || slices.ContainsFunc(registry.DatabaseSets(a.to.Tenant), ofRestore) {
-		return refusal.New(refusal.Conflict, "The tenant's databases were created, dropped or restored during the copy")
+		return apierror.New(apierror.Conflict, "The tenant's databases were created, dropped or restored during the copy")
 	}
 	writes := map[tenancy.DatabaseID][]fsm.TappedWrite{}
 	for _, w := range tapped.Writes {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -81,7 +81,7 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 		if err != nil {
 			return err
 		} else if meta.Stamp != a.sent[i].Stamp {
-			return refusal.New(refusal.Conflict, "A write to the database %s was not sent", d.Name)
+			return apierror.New(apierror.Conflict, "A write to the database %s was not sent", d.Name)
 		}
 		c.Databases = append(c.Databases, command.SealedDatabase{Digest: meta.Digest, NextNode: meta.NextNode, NextRelationship: meta.NextRelationship})
 		states = append(states, a.stateOf(registry, d.Number, meta.Expiry))

@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -76,7 +76,7 @@ func (d *directory) serve(l *links) {
 	copyRevocations.serve(l, d.revocations)
 }
 
-var errIncomplete = refusal.New(refusal.NotReady, `The home was restored, and its directory is incomplete until every cell has reported: see "nexus cell ls"`)
+var errIncomplete = apierror.New(apierror.NotReady, `The home was restored, and its directory is incomplete until every cell has reported: see "nexus cell ls"`)
 
 // check returns the records of the cells if the directory can decide about a number of tenants.
 func (d *directory) check(tenants int) (*fsm.Cells, error) {
@@ -86,7 +86,7 @@ func (d *directory) check(tenants int) (*fsm.Cells, error) {
 	case cells.Unconfirmed:
 		return nil, errIncomplete
 	case tenants > command.MaxPlacements:
-		return nil, refusal.New(refusal.PayloadTooLarge, "A call of the directory may name %d tenants", command.MaxPlacements)
+		return nil, apierror.New(apierror.PayloadTooLarge, "A call of the directory may name %d tenants", command.MaxPlacements)
 	default:
 		return cells, nil
 	}
@@ -206,7 +206,7 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 		found[i] = placed[k]
 	}
 	if slices.Contains(placed, tenancy.Location{}) {
-		return nil, refusal.New(refusal.NotReady, "The chosen cell has begun to drain")
+		return nil, apierror.New(apierror.NotReady, "The chosen cell has begun to drain")
 	}
 	return found, nil
 }

@@ -3,7 +3,7 @@ package cells
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -19,7 +19,7 @@ func (a *Admin) Discard(ctx context.Context, id tenancy.ID) (none struct{}, err 
 		return none, err
 	}
 	if self := a.cells().Self; a.cells().LostAt(id) == 0 || a.Machine.Registry().Location(id).Cell == self {
-		return none, refusal.New(refusal.NotFound, `Cell %s has nothing of tenant %s to discard. If the tenant is lost, "nexus tenant delete id:%[2]s --yes" gives it up`, a.nameOf(self), id)
+		return none, apierror.New(apierror.NotFound, `Cell %s has nothing of tenant %s to discard. If the tenant is lost, "nexus tenant delete id:%[2]s --yes" gives it up`, a.nameOf(self), id)
 	}
 	return none, a.DeleteLost(ctx, id)
 }

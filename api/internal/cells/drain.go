@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -59,7 +59,7 @@ func (a *Admin) checkDrain(ctx context.Context, s *Status) error {
 	w := wish{from: &s.Cell}
 	targets := w.targets(a.home.statuses())
 	if len(targets) == 0 {
-		return refusal.New(refusal.Conflict, `No other open cell has the labels of %s and is as dedicated, so its tenants have nowhere to go: add one, or use "nexus tenant move --to"`, s.Name)
+		return apierror.New(apierror.Conflict, `No other open cell has the labels of %s and is as dedicated, so its tenants have nowhere to go: add one, or use "nexus tenant move --to"`, s.Name)
 	}
 	if s.State == tenancy.CellDraining || s.Silent() || slices.ContainsFunc(targets, (*Status).Silent) {
 		return nil
@@ -69,7 +69,7 @@ func (a *Admin) checkDrain(ctx context.Context, s *Status) error {
 		if o, err := askRoom.call(ctx, a.links, first.ID, claim{}); err == nil && o.Level >= s.Report.Level { // raised since its report
 			return nil
 		}
-		return refusal.New(refusal.Conflict, "Of %d cells like %s, none can take its tenants. Cell %s: %s", all, s.Name, first.Name, lowerLevel(first.Report.Level, s.Report.Level))
+		return apierror.New(apierror.Conflict, "Of %d cells like %s, none can take its tenants. Cell %s: %s", all, s.Name, first.Name, lowerLevel(first.Report.Level, s.Report.Level))
 	}
 	var roomBytes uint64
 	for _, t := range targets {
@@ -79,7 +79,7 @@ func (a *Admin) checkDrain(ctx context.Context, s *Status) error {
 		roomBytes = min(tenancy.MaxLimit, roomBytes+t.Capacity()-min(t.Capacity(), t.Report.StoredBytes))
 	}
 	if sizeBytes, err := weigh.call(ctx, a.links, s.ID, struct{}{}); err == nil && sizeBytes > roomBytes {
-		return refusal.New(refusal.Conflict, `The tenants of %s have %s, and the cells like it have room for %s: add a cell, or raise a capacity with "nexus cell set"`,
+		return apierror.New(apierror.Conflict, `The tenants of %s have %s, and the cells like it have room for %s: add a cell, or raise a capacity with "nexus cell set"`,
 			s.Name, mib(sizeBytes), mib(roomBytes))
 	}
 	return nil

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -21,11 +21,11 @@ func (c *Config) movable(id tenancy.ID) (fsm.Holding, error) {
 	h, exists := c.Machine.Holding(id)
 	switch {
 	case c.cells().LostAt(id) != 0:
-		return h, refusal.New(refusal.BadRequest, `Tenant %s is lost: "nexus doctor" says how to restore it`, id)
+		return h, apierror.New(apierror.BadRequest, `Tenant %s is lost: "nexus doctor" says how to restore it`, id)
 	case !exists:
-		return h, refusal.New(refusal.NotFound, "There is no tenant %q", id)
+		return h, apierror.New(apierror.NotFound, "There is no tenant %q", id)
 	case h.Restores:
-		return h, refusal.New(refusal.BadRequest, `Tenant %s has databases of a restore in place, which do not move: discard them with "nexus tenant restores discard"`, id)
+		return h, apierror.New(apierror.BadRequest, `Tenant %s has databases of a restore in place, which do not move: discard them with "nexus tenant restores discard"`, id)
 	}
 	return h, nil
 }
@@ -91,7 +91,7 @@ func (m *mover) findTarget(ctx context.Context, cells []Status, id tenancy.ID, l
 
 func (s *Status) checkReady() error {
 	if condition, _ := s.Condition(); condition != ConditionReady {
-		return refusal.New(refusal.NotReady, "Cell %s is %s, and takes no tenants now", s.Name, condition)
+		return apierror.New(apierror.NotReady, "Cell %s is %s, and takes no tenants now", s.Name, condition)
 	}
 	return nil
 }
@@ -103,10 +103,10 @@ func (m *mover) checkFit(ctx context.Context, s *Status, h *fsm.Holding, epoch u
 		return err
 	}
 	if why := cmp.Or(m.exceedsLimits(&o, h), o.lacksRoom(s.CapacityBytes, h.Bytes)); why != "" {
-		return refusal.New(refusal.Conflict, "Cell %s cannot take tenant %s: %s", s.Name, h.Account.ID, why)
+		return apierror.New(apierror.Conflict, "Cell %s cannot take tenant %s: %s", s.Name, h.Account.ID, why)
 	}
 	if o.lacksRoom(s.CapacityBytes, h.Bytes+o.ClaimedBytes) != "" {
-		return refusal.New(refusal.NotReady, "Cell %s keeps its room for other tenants that arrive", s.Name)
+		return apierror.New(apierror.NotReady, "Cell %s keeps its room for other tenants that arrive", s.Name)
 	}
 	return nil
 }

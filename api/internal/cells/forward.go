@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/celllink"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -65,7 +65,7 @@ func (r *Router) afterUnreachable(ctx context.Context, tried tenancy.Location, c
 	if now.Epoch > tried.Epoch {
 		return now, nil
 	}
-	return tenancy.Location{}, refusal.New(refusal.NotReady, "Cell %s cannot be reached; the request had no effect", r.nameOf(tried.Cell)).Because(cause)
+	return tenancy.Location{}, apierror.New(apierror.NotReady, "Cell %s cannot be reached; the request had no effect", r.nameOf(tried.Cell)).Because(cause)
 }
 
 // Lost returns the error for a request whose answer from another cell did not arrive.
@@ -74,9 +74,9 @@ func (r *Router) Lost(to tenancy.Location, mayWrite bool, cause error) error {
 	case errors.Is(cause, celllink.ErrUnreachable):
 		return cause
 	case mayWrite:
-		return refusal.New(refusal.UnknownOutcome, "The connection to cell %s was lost: the request may have had its effect", r.nameOf(to.Cell)).Because(cause)
+		return apierror.New(apierror.UnknownOutcome, "The connection to cell %s was lost: the request may have had its effect", r.nameOf(to.Cell)).Because(cause)
 	}
-	return refusal.New(refusal.NotReady, "The connection to cell %s was lost", r.nameOf(to.Cell)).Because(cause)
+	return apierror.New(apierror.NotReady, "The connection to cell %s was lost", r.nameOf(to.Cell)).Because(cause)
 }
 
 // Message is a request of a frontend whose connections have no state at the owner, or the answer to one.
@@ -92,7 +92,7 @@ func (r *Router) HandleMessages(handle func(context.Context, Message) (Message, 
 func (r *Router) serveMessage(ctx context.Context, _ tenancy.CellID, m Message) (Message, error) {
 	handle := r.handleMessage.Load()
 	if handle == nil {
-		return nil, refusal.New(refusal.NotReady, "The tenant's cell does not serve this protocol")
+		return nil, apierror.New(apierror.NotReady, "The tenant's cell does not serve this protocol")
 	}
 	return (*handle)(ctx, m)
 }

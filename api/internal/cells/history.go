@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -136,14 +136,14 @@ func (a *Admin) inheritAudit(ctx context.Context, s *Status, force bool) error {
 	if !s.Silent() {
 		state, err = flushAudit.call(ctx, a.links, s.ID, struct{}{})
 	}
-	switch unknown := refusal.CodeOf(err) == refusal.NotFound; {
+	switch unknown := apierror.CodeOf(err) == apierror.NotFound; {
 	case err != nil && !unknown && !force:
 		return err
 	case err != nil:
 		name := "cell " + s.Name
 		state.Heads = []command.AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1}}
 	case state.Pending && !force:
-		return refusal.New(refusal.Conflict, "Cell %s is still handing its audit records over to the home: try again, or give them up with --force", s.Name)
+		return apierror.New(apierror.Conflict, "Cell %s is still handing its audit records over to the home: try again, or give them up with --force", s.Name)
 	}
 	if len(state.Heads) == 0 {
 		return nil

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -115,7 +115,7 @@ func newHome(c *Config, l *links) *home {
 
 func (h *home) beginTerm() { h.rooms.forget() }
 
-var errNotHome = refusal.New(refusal.Conflict, "This cell is not the home")
+var errNotHome = apierror.New(apierror.Conflict, "This cell is not the home")
 
 func (h *home) checkHome() error {
 	if h.cells().Self != tenancy.HomeCell {
@@ -129,7 +129,7 @@ func checkServedLevel(cell string, level uint32) error {
 	if level >= command.MinServedLevel {
 		return nil
 	}
-	return refusal.New(refusal.Conflict, "%s is below feature level %d: stop all its nodes, and start them with this release", cell, command.MinServedLevel)
+	return apierror.New(apierror.Conflict, "%s is below feature level %d: stop all its nodes, and start them with this release", cell, command.MinServedLevel)
 }
 
 // generation names the home's history, which a restore or a recovery ends.
@@ -242,7 +242,7 @@ func (s *Status) Capacity() uint64 {
 // Silent reports whether the home gets no reports from the cell.
 func (s *Status) Silent() bool { return s.Report == nil || s.Silence > silentAfter }
 
-var errNoCells = refusal.New(refusal.NotFound, `This cluster is not a cell: "nexus cell add" makes it the home of others`)
+var errNoCells = apierror.New(apierror.NotFound, `This cluster is not a cell: "nexus cell add" makes it the home of others`)
 
 func cellNamed(cells *fsm.Cells, name string) (*tenancy.Cell, error) {
 	for _, cell := range cells.All() {
@@ -250,5 +250,5 @@ func cellNamed(cells *fsm.Cells, name string) (*tenancy.Cell, error) {
 			return cell, nil
 		}
 	}
-	return nil, refusal.New(refusal.NotFound, "There is no cell %.80q", name)
+	return nil, apierror.New(apierror.NotFound, "There is no cell %.80q", name)
 }

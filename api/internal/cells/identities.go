@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -71,7 +71,7 @@ func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Stan
 		calls.Go(func() error {
 			answer, err := askPresence.call(ctx, i.links, cell.ID, q)
 			switch {
-			case refusal.CodeOf(err) == refusal.NotFound, err == nil && answer.Level < command.LevelIdentities:
+			case apierror.CodeOf(err) == apierror.NotFound, err == nil && answer.Level < command.LevelIdentities:
 				errs[k] = errLowLevel("Cell " + cell.Name)
 			case err != nil && needed:
 				errs[k] = errMayHave(cell.Name, last.Tenant).Because(err)
@@ -92,16 +92,16 @@ func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Stan
 	return served, cmp.Or(errs...)
 }
 
-func errMayHave(cell string, id tenancy.ID) *refusal.Error {
-	return refusal.New(refusal.NotReady, `Cell %s may have tenant %s, and is not ready: start it, or give it up with "nexus cell remove %[1]s --force"`, cell, id)
+func errMayHave(cell string, id tenancy.ID) *apierror.Error {
+	return apierror.New(apierror.NotReady, `Cell %s may have tenant %s, and is not ready: start it, or give it up with "nexus cell remove %[1]s --force"`, cell, id)
 }
 
 func errLowLevel(who string) error {
-	return refusal.New(refusal.Conflict, `%s is below feature level %d, which imports need: run "nexus upgrade finalize" there`, who, command.LevelIdentities)
+	return apierror.New(apierror.Conflict, `%s is below feature level %d, which imports need: run "nexus upgrade finalize" there`, who, command.LevelIdentities)
 }
 
 // ErrNameInUse refuses a name that a tenant still has. That tenant may give it up before anything else checks it.
-var ErrNameInUse = refusal.New(refusal.AlreadyExists, "%s", fsm.ErrTenantExists)
+var ErrNameInUse = apierror.New(apierror.AlreadyExists, "%s", fsm.ErrTenantExists)
 
 // CheckFormerName refuses a name that another tenant than id has or has had, if tokens name their tenants. Any node answers.
 func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string) error {
@@ -115,11 +115,11 @@ func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string
 	} else if err = p.Leader.CatchUp(ctx); err == nil {
 		former, err = p.Machine.Directory().LastUse(name)
 	}
-	if err != nil && refusal.CodeOf(err) != refusal.NotFound { // a home of release 0.23.0 remembers no names
+	if err != nil && apierror.CodeOf(err) != apierror.NotFound { // a home of release 0.23.0 remembers no names
 		return p.Explainer.Explain(err)
 	}
 	if former.Forgotten {
-		return refusal.New(refusal.AlreadyExists, "A tenant has taken the name %q after the moment of a restore, so its OAuth tokens would reach the next tenant with that name. "+
+		return apierror.New(apierror.AlreadyExists, "A tenant has taken the name %q after the moment of a restore, so its OAuth tokens would reach the next tenant with that name. "+
 			"If that is the same customer, or they have all ended, use --reuse-name", name)
 	}
 	if former.Tenant.IsZero() || former.Tenant == id {
@@ -128,5 +128,5 @@ func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string
 	if former.Present {
 		return ErrNameInUse
 	}
-	return refusal.New(refusal.AlreadyExists, "Tenant %s has had the name %q, so its OAuth tokens would reach the next tenant with that name. If they have all ended, use --reuse-name", former.Tenant, name)
+	return apierror.New(apierror.AlreadyExists, "Tenant %s has had the name %q, so its OAuth tokens would reach the next tenant with that name. If they have all ended, use --reuse-name", former.Tenant, name)
 }

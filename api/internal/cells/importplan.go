@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -68,7 +68,7 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 	}
 	file, err := tenancy.DecodeAccount(q.Account)
 	if err != nil {
-		return plan, refusal.New(refusal.BadRequest, "The account of the import is not valid: %s", err)
+		return plan, apierror.New(apierror.BadRequest, "The account of the import is not valid: %s", err)
 	}
 	original, served, err := i.findOriginal(ctx, file, &q)
 	if err != nil {
@@ -84,7 +84,7 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 	a := &c.Admission
 	switch {
 	case q.SameTenant && served:
-		return plan, refusal.New(refusal.AlreadyExists, "The file's tenant exists here as %s: --replace gives it the file's data, and --name makes a copy", original.Tenant)
+		return plan, apierror.New(apierror.AlreadyExists, "The file's tenant exists here as %s: --replace gives it the file's data, and --name makes a copy", original.Tenant)
 	case q.SameTenant:
 		plan.Tenant, plan.Known, plan.Lost = original.Tenant, original.State != fsm.StateUnknown, original.Exists()
 		record, err := i.Machine.Directory().Record(original.Tenant)
@@ -97,7 +97,7 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 			plan.Issued = file.ID
 		}
 	case !q.Named && !served:
-		return plan, refusal.New(refusal.BadRequest, "The file's tenant is not served here. Use --same-tenant to bring it in with its keys, or --name NAME for a copy with new keys")
+		return plan, apierror.New(apierror.BadRequest, "The file's tenant is not served here. Use --same-tenant to bring it in with its keys, or --name NAME for a copy with new keys")
 	default:
 		plan.Tenant = q.CopyID
 	}
@@ -180,11 +180,11 @@ func (i *Importer) lookUp(file *tenancy.Account, q *importQuestion) (fsm.Standin
 	case err != nil:
 		return s, err
 	case source.Into.IsZero() && unidentified && s.Tenant.IsZero() && i.IsOwn(source):
-		return s, refusal.New(refusal.BadRequest, "The identity of tenant %s is not known, as it was lost before the upgrade. If the file is of that tenant, add --into id:%[1]s", file.ID)
+		return s, apierror.New(apierror.BadRequest, "The identity of tenant %s is not known, as it was lost before the upgrade. If the file is of that tenant, add --into id:%[1]s", file.ID)
 	case source.Into.IsZero():
 		return s, nil
 	case !unidentified || s.Exists() || file.UserID != "":
-		return s, refusal.New(refusal.AlreadyExists, "Tenant %s is not known to be the file's tenant: leave out --into", source.Into)
+		return s, apierror.New(apierror.AlreadyExists, "Tenant %s is not known to be the file's tenant: leave out --into", source.Into)
 	}
 	return named, i.checkBelongsTo(named.Tenant, file, q)
 }
@@ -205,7 +205,7 @@ func (i *Importer) checkBelongsTo(id tenancy.ID, file *tenancy.Account, q *impor
 	if holder, err := directory.NameHolder(file.Name); err != nil || holder == id && file.ID == id && i.IsOwn(&q.Source) {
 		return err
 	}
-	return refusal.New(refusal.AlreadyExists, "The file may be that of another customer than the lost tenant %s: it has none of that tenant's keys, and is not a file of this service with its id and name. "+
+	return apierror.New(apierror.AlreadyExists, "The file may be that of another customer than the lost tenant %s: it has none of that tenant's keys, and is not a file of this service with its id and name. "+
 		`Use another file, or give the lost tenant up with "nexus tenant delete id:%[1]s" and leave out --into`, id)
 }
 
@@ -219,15 +219,15 @@ func (i *Importer) checkChosenName(file *tenancy.Account, source *Source, origin
 		return err
 	}
 	if holder == file.ID { // two services have given out that id
-		return refusal.New(refusal.BadRequest, "The backup's %q is tenant %s here, and another tenant has that name. Use --tenant id:%s if you mean the backup's", source.ChosenAs, original.Tenant, file.ID)
+		return apierror.New(apierror.BadRequest, "The backup's %q is tenant %s here, and another tenant has that name. Use --tenant id:%s if you mean the backup's", source.ChosenAs, original.Tenant, file.ID)
 	}
-	return refusal.New(refusal.BadRequest, "%q is tenant %s in the backup, and tenant %s now, so they may be two customers. "+
+	return apierror.New(apierror.BadRequest, "%q is tenant %s in the backup, and tenant %s now, so they may be two customers. "+
 		"Use --tenant id:%[2]s for the earlier one's data, or --tenant id:%[3]s for the present one's, if the backup has it", source.ChosenAs, file.ID, holder)
 }
 
 func (i *Importer) planData(original fsm.Standing) (Grant, error) {
 	if !original.Exists() {
-		return Grant{}, refusal.New(refusal.NotFound, "The file's tenant does not exist here: --same-tenant brings it back, and --into names another tenant for its data")
+		return Grant{}, apierror.New(apierror.NotFound, "The file's tenant does not exist here: --same-tenant brings it back, and --into names another tenant for its data")
 	}
 	if original.State == fsm.StateStranded {
 		return Grant{}, ErrLostTarget(original.Tenant)
@@ -237,7 +237,7 @@ func (i *Importer) planData(original fsm.Standing) (Grant, error) {
 
 // ErrLostTarget refuses to give only data to a lost tenant: its keys and its plan were lost with it, and are only in its own files.
 func ErrLostTarget(id tenancy.ID) error {
-	return refusal.New(refusal.AlreadyExists, "Tenant %s is lost: first bring it back from one of its own files, with --same-tenant", id)
+	return apierror.New(apierror.AlreadyExists, "Tenant %s is lost: first bring it back from one of its own files, with --same-tenant", id)
 }
 
 // chooseCell keeps a lost tenant in its cell, and an interrupted import where it was begun. Otherwise a tenant goes where its
@@ -250,7 +250,7 @@ func (i *Importer) chooseCell(q *importQuestion, from tenancy.CellID, a *command
 	former, known := cells.Cell(original.Cell)
 	if q.SameTenant && original.State == fsm.StatePlaced {
 		if q.Label != "" && !former.Has(q.Label) || q.Fixed && from != former.ID {
-			return 0, refusal.New(refusal.BadRequest, "Tenant %s is lost in cell %s: leave out --cell to bring it back there", original.Tenant, former.Name)
+			return 0, apierror.New(apierror.BadRequest, "Tenant %s is lost in cell %s: leave out --cell to bring it back there", original.Tenant, former.Name)
 		}
 		return former.ID, nil
 	}
@@ -277,8 +277,8 @@ func (i *Importer) chooseCell(q *importQuestion, from tenancy.CellID, a *command
 		w.from = former
 	}
 	chosen, err := i.home.rooms.chooser(cells).choose(w)
-	if w.from != nil && refusal.CodeOf(err) == refusal.NotFound {
-		return 0, refusal.New(refusal.BadRequest, "The file's tenant was in cell %s, and no open cell is like that: choose one with --cell", former.Name)
+	if w.from != nil && apierror.CodeOf(err) == apierror.NotFound {
+		return 0, apierror.New(apierror.BadRequest, "The file's tenant was in cell %s, and no open cell is like that: choose one with --cell", former.Name)
 	}
 	return chosen, err
 }

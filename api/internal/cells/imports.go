@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -137,7 +137,7 @@ func (i *Importer) FindTarget(ctx context.Context, source Source) (tenancy.ID, e
 	}
 	if !source.Into.IsZero() {
 		_, err := i.ask(ctx, importQuestion{Source: source}, nil)
-		if refusal.CodeOf(err) == refusal.BadRequest || err != nil && transient(err) { // the home has compared the name, or could not
+		if apierror.CodeOf(err) == apierror.BadRequest || err != nil && transient(err) { // the home has compared the name, or could not
 			return tenancy.ID{}, err
 		}
 		return source.Into, nil
@@ -254,7 +254,7 @@ func (i *Importer) conclude(ctx context.Context, id tenancy.ID) error {
 	answer, refused := admit.call(ctx, i.links, tenancy.HomeCell, request)
 	if refused == nil {
 		finish, err = answer.unpack()
-	} else if refusal.CodeOf(refused) != refusal.AlreadyExists { // only Apply refuses for good
+	} else if apierror.CodeOf(refused) != apierror.AlreadyExists { // only Apply refuses for good
 		err = refused
 	}
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -105,7 +105,7 @@ func (in *intake) checkPiece(ctx context.Context, p *piece) error {
 		room = in.nodes.space(ctx).DiskBytes
 	}
 	if diskFactor*uint64(sizeBytes) >= room {
-		return refusal.New(refusal.BadRequest, "A disk of cell %s has no room for the rest of the tenant", in.nameOf(in.cells().Self))
+		return apierror.New(apierror.BadRequest, "A disk of cell %s has no room for the rest of the tenant", in.nameOf(in.cells().Self))
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -175,7 +175,7 @@ func (c *Config) reportMoves(r *Report) {
 
 // reasonOf returns an error's message for an operator.
 func reasonOf(err error) string {
-	if refused, ok := errors.AsType[*refusal.Error](err); ok {
+	if refused, ok := errors.AsType[*apierror.Error](err); ok {
 		return refused.Detail
 	}
 	return err.Error()

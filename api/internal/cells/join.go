@@ -14,7 +14,7 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
@@ -103,7 +103,7 @@ func (c *Config) oauthIdentity() string {
 // checkCanBeCell returns the cluster's description if it can be a cell.
 func (c *Config) checkCanBeCell(ctx context.Context) (Report, error) {
 	if c.Node.Self().Peer == "" {
-		return Report{}, refusal.New(refusal.Conflict, "A standalone node has no peer port, and cannot be a cell")
+		return Report{}, apierror.New(apierror.Conflict, "A standalone node has no peer port, and cannot be a cell")
 	}
 	return c.describe(c.Node.Members(ctx)), nil
 }
@@ -111,20 +111,20 @@ func (c *Config) checkCanBeCell(ctx context.Context) (Report, error) {
 // Invite returns a token for a new cell, on the home's leader. A single cluster becomes the home with its first invitation.
 func (a *Admin) Invite(ctx context.Context, i Invitation) (Token, error) {
 	if err := tenancy.CheckCell(i.Name, i.Labels); err != nil {
-		return Token{}, refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+		return Token{}, apierror.New(apierror.BadRequest, "%s", apierror.Sentence(err.Error()))
 	}
 	report, err := a.checkCanBeCell(ctx)
 	if err != nil {
 		return Token{}, err
 	}
 	if i.Name == homeName {
-		return Token{}, refusal.New(refusal.AlreadyExists, "%q is the name of the first cell", homeName)
+		return Token{}, apierror.New(apierror.AlreadyExists, "%q is the name of the first cell", homeName)
 	}
 	if err := cmp.Or(a.becomeHome(ctx, report), a.home.checkHome()); err != nil {
 		return Token{}, err
 	}
 	if _, err := cellNamed(a.cells(), i.Name); err == nil && !i.Replace {
-		return Token{}, refusal.New(refusal.AlreadyExists, "Cell %s exists; after a restore of it or of the home, use --replace", i.Name)
+		return Token{}, apierror.New(apierror.AlreadyExists, "Cell %s exists; after a restore of it or of the home, use --replace", i.Name)
 	}
 	t := token{Addresses: report.Addresses, ClusterID: a.Machine.ClusterID(), Authority: a.Node.Identity().Authority()}
 	rand.Read(t.Ticket[:]) // never fails
@@ -139,7 +139,7 @@ func (a *Admin) Invite(ctx context.Context, i Invitation) (Token, error) {
 		return old.Name == i.Name || time.Now().After(old.expires)
 	})
 	if len(h.invitations) >= maxInvitations {
-		return Token{}, refusal.New(refusal.Overloaded, "cells: %d invitations already wait", maxInvitations)
+		return Token{}, apierror.New(apierror.Overloaded, "cells: %d invitations already wait", maxInvitations)
 	}
 	h.invitations[sha256.Sum256(t.Ticket[:])] = invitation{Invitation: i, expires: expires}
 	return Token{Text: tokenPrefix + base64.RawURLEncoding.EncodeToString(encoded), ExpiresMs: expires.UnixMilli()}, nil
@@ -154,7 +154,7 @@ func (a *Admin) becomeHome(ctx context.Context, r Report) error {
 		return nil
 	}
 	if a.AwaitJoin {
-		return refusal.New(refusal.Conflict, "This cluster has cell.await_join, and cannot be a home: invite it at the cluster that has the tenants")
+		return apierror.New(apierror.Conflict, "This cluster has cell.await_join, and cannot be a home: invite it at the cluster that has the tenants")
 	}
 	id := a.Machine.ClusterID()
 	_, err := a.propose(ctx, &command.SetCells{
@@ -173,7 +173,7 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	var t token
 	encoded, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(strings.TrimSpace(text), tokenPrefix))
 	if err != nil || msgpack.Unmarshal(encoded, &t) != nil {
-		return Status{}, refusal.New(refusal.BadRequest, `This is not a token of "nexus cell add", or only a part of one`)
+		return Status{}, apierror.New(apierror.BadRequest, `This is not a token of "nexus cell add", or only a part of one`)
 	}
 	report, err := a.checkCanBeCell(ctx)
 	if err != nil {
@@ -181,16 +181,16 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	}
 	was := a.cells().Membership
 	if was.Self == tenancy.HomeCell {
-		return Status{}, refusal.New(refusal.Conflict, "This cluster is the home: send the token to the new cluster, with its --addr and its operator's key")
+		return Status{}, apierror.New(apierror.Conflict, "This cluster is the home: send the token to the new cluster, with its --addr and its operator's key")
 	}
 	if was.Self != 0 && a.cells().Removed() {
-		return Status{}, refusal.New(refusal.Conflict, "This cell was removed, which is final: export its tenants, and import them")
+		return Status{}, apierror.New(apierror.Conflict, "This cell was removed, which is final: export its tenants, and import them")
 	}
 	if was.Self == 0 && a.Machine.NextTenant() > 1 {
 		return Status{}, fsm.ErrNotEmpty
 	}
 	if was.Self == 0 && a.Plans.Table().Revision != 0 {
-		return Status{}, refusal.New(refusal.Conflict, "This cluster has plans of its own, but a cell gets the home's: start a new one with cell.await_join = true")
+		return Status{}, apierror.New(apierror.Conflict, "This cluster has plans of its own, but a cell gets the home's: start a new one with cell.await_join = true")
 	}
 	record, _ := a.cells().Cell(was.Self)
 	request, err := msgpack.Marshal(&application{Ticket: t.Ticket, Authority: a.Node.Identity().Authority(), Report: report, Hub: a.hubIdentity(), Was: was, Record: record})
@@ -199,7 +199,7 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	}
 	encoded, err = a.links.link.Join(ctx, &tenancy.Cell{Name: homeName, Addresses: t.Addresses, ClusterID: t.ClusterID, Authority: t.Authority}, request)
 	if err != nil {
-		return Status{}, refusal.New(refusal.NotReady, "The home's peer ports (%s) do not answer this cluster: %s", strings.Join(t.Addresses, ", "), err)
+		return Status{}, apierror.New(apierror.NotReady, "The home's peer ports (%s) do not answer this cluster: %s", strings.Join(t.Addresses, ", "), err)
 	}
 	var answer packed[*command.SetCells]
 	if err := decodeAnswer(encoded, &answer); err != nil {
@@ -233,7 +233,7 @@ func (a *Admin) serveJoin(ctx context.Context, from peer.Foreigner, request []by
 	return a.links.serveCell(ctx, tenancy.HomeCell, enroll.name, request)
 }
 
-var errNoInvitation = refusal.New(refusal.NotFound, `The token was used or has expired, or the home has another leader: run "nexus cell add" again`)
+var errNoInvitation = apierror.New(apierror.NotFound, `The token was used or has expired, or the home has another leader: run "nexus cell add" again`)
 
 func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application) (packed[*command.SetCells], error) {
 	if err := h.changing.enter(ctx); err != nil {
@@ -254,14 +254,14 @@ func (h *home) enroll(ctx context.Context, from tenancy.CellID, app application)
 		return nil, err
 	}
 	if app.Hub != h.hubIdentity() {
-		return nil, refusal.New(refusal.Conflict, "All cells need the same HiveHub settings: the home has %s, but this cluster has %s", h.hubIdentity(), app.Hub)
+		return nil, apierror.New(apierror.Conflict, "All cells need the same HiveHub settings: the home has %s, but this cluster has %s", h.hubIdentity(), app.Hub)
 	}
 	cell, fresh, err := h.recordFor(&i, &app)
 	if err != nil {
 		return nil, err
 	}
 	if own, theirs := h.oauthIdentity(), app.Report.OAuth; app.Was.Self == 0 && theirs != own {
-		return nil, refusal.New(refusal.Conflict, "All cells need the same [oauth] settings: the home has %s, but this cluster has %s", own, theirs)
+		return nil, apierror.New(apierror.Conflict, "All cells need the same [oauth] settings: the home has %s, but this cluster has %s", own, theirs)
 	}
 	cursors := h.Machine.Hub().Cursors() // before the cell can get a user
 	joined := &command.SetCells{Cells: []tenancy.Cell{cell}}
@@ -296,17 +296,17 @@ func (h *home) recordFor(i *invitation, app *application) (cell tenancy.Cell, fr
 	cell = tenancy.Cell{ID: app.Was.Self, Name: i.Name, State: tenancy.CellOpen, Labels: i.Labels, Dedicated: i.Dedicated, CapacityBytes: i.CapacityBytes}
 	switch mayReplace := i.Replace || i.usedBy != ""; {
 	case app.Was.Self != 0 && (app.Was.Service != cells.Service || !mayReplace):
-		return cell, false, refusal.New(refusal.Conflict, "The cluster is a cell already; after a restore it joins the same service with a token of --replace")
+		return cell, false, apierror.New(apierror.Conflict, "The cluster is a cell already; after a restore it joins the same service with a token of --replace")
 	case existing != nil && mayReplace && (app.Was.Self == 0 || app.Was.Self == existing.ID):
 		cell = *existing
 	case existing != nil, taken:
-		return cell, false, refusal.New(refusal.Conflict, "The cluster is not cell %s", i.Name)
+		return cell, false, apierror.New(apierror.Conflict, "The cluster is not cell %s", i.Name)
 	case app.Was.Self != 0: // it joined after the backup of a restored home
 		if r := app.Record; r != nil && len(i.Labels) == 0 && !i.Dedicated {
 			cell.Labels, cell.Dedicated, cell.CapacityBytes = r.Labels, r.Dedicated, cmp.Or(i.CapacityBytes, r.CapacityBytes)
 		}
 	case len(all) == tenancy.MaxCells:
-		return cell, false, refusal.New(refusal.Conflict, "A service can have had %d cells", tenancy.MaxCells)
+		return cell, false, apierror.New(apierror.Conflict, "A service can have had %d cells", tenancy.MaxCells)
 	default:
 		// Each history has numbers of its own: a restored home may not know all cells.
 		cell.ID, fresh = max(all[len(all)-1].ID, tenancy.CellID(h.Machine.Epoch())*tenancy.MaxCells)+1, true
@@ -314,7 +314,7 @@ func (h *home) recordFor(i *invitation, app *application) (cell tenancy.Cell, fr
 	if slices.ContainsFunc(all, func(c *tenancy.Cell) bool {
 		return c.ClusterID == app.ClusterID && c.ID != cell.ID && c.State != tenancy.CellRemoved
 	}) {
-		return cell, false, refusal.New(refusal.Conflict, "The cluster has joined under another name")
+		return cell, false, apierror.New(apierror.Conflict, "The cluster has joined under another name")
 	}
 	cell.ClusterID, cell.Authority, cell.Addresses, cell.RemovedNodes = app.ClusterID, app.Authority, app.Report.Addresses, app.Report.RemovedNodes
 	return cell, fresh, nil

@@ -8,9 +8,9 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
@@ -47,7 +47,7 @@ type links struct {
 
 // answer is the result of a call, or its refusal.
 type answer struct {
-	Code   refusal.Code
+	Code   apierror.Code
 	Detail string
 	Body   []byte
 }
@@ -68,7 +68,7 @@ func (m method[In, Out]) serve(l *links, run func(ctx context.Context, from tena
 	l.handlers[m.name] = handler{m.anyNode, func(ctx context.Context, from tenancy.CellID, request []byte) ([]byte, error) {
 		var in In
 		if err := msgpack.Unmarshal(request, &in); err != nil {
-			return nil, refusal.New(refusal.BadRequest, "Malformed call %s of another cell: %s", m.name, err)
+			return nil, apierror.New(apierror.BadRequest, "Malformed call %s of another cell: %s", m.name, err)
 		}
 		out, err := run(ctx, from, in)
 		if err != nil {
@@ -78,7 +78,7 @@ func (m method[In, Out]) serve(l *links, run func(ctx context.Context, from tena
 	}}
 }
 
-// call calls a cell, which may be this one. Errors are *refusal.Error; NotReady if the cell did not answer.
+// call calls a cell, which may be this one. Errors are *apierror.Error; NotReady if the cell did not answer.
 func (m method[In, Out]) call(ctx context.Context, l *links, to tenancy.CellID, in In) (Out, error) {
 	return m.callWithin(ctx, callTimeout, l, to, in)
 }
@@ -93,7 +93,7 @@ func (m method[In, Out]) callWithin(ctx context.Context, limit time.Duration, l 
 	if to == l.cells().Self {
 		encoded = l.serveCell(ctx, to, m.name, encoded)
 	} else if encoded, err = l.link.Call(ctx, to, m.name, encoded); err != nil {
-		return out, refusal.New(refusal.NotReady, "Cell %s does not answer", l.nameOf(to)).Because(err)
+		return out, apierror.New(apierror.NotReady, "Cell %s does not answer", l.nameOf(to)).Because(err)
 	}
 	return out, decodeAnswer(encoded, &out)
 }
@@ -102,13 +102,13 @@ func decodeAnswer(encoded []byte, out any) error {
 	var a answer
 	err := msgpack.Unmarshal(encoded, &a)
 	if err == nil && a.Code != "" {
-		return &refusal.Error{Code: a.Code, Detail: a.Detail}
+		return &apierror.Error{Code: a.Code, Detail: a.Detail}
 	}
 	if err == nil {
 		err = msgpack.Unmarshal(a.Body, out)
 	}
 	if err != nil {
-		return refusal.New(refusal.NotReady, "The answer of another cell is incomplete").Because(err)
+		return apierror.New(apierror.NotReady, "The answer of another cell is incomplete").Because(err)
 	}
 	return nil
 }
@@ -116,7 +116,7 @@ func decodeAnswer(encoded []byte, out any) error {
 func (c *Config) encodeAnswer(body []byte, err error) []byte {
 	a := answer{Body: body}
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-		a = answer{Code: refusal.NotReady, Detail: "The cell did not finish the call in time"}
+		a = answer{Code: apierror.NotReady, Detail: "The cell did not finish the call in time"}
 	} else if err != nil {
 		refused := c.Explainer.Explain(err)
 		a = answer{Code: refused.Code, Detail: refused.Detail}
@@ -127,12 +127,12 @@ func (c *Config) encodeAnswer(body []byte, err error) []byte {
 
 // transient reports whether a call that failed may succeed if it is repeated.
 func transient(err error) bool {
-	refused, ok := errors.AsType[*refusal.Error](err)
-	return !ok || refused.Traits().Status >= 500 || refused.Code == refusal.UnknownOutcome
+	refused, ok := errors.AsType[*apierror.Error](err)
+	return !ok || refused.Traits().Status >= 500 || refused.Code == apierror.UnknownOutcome
 }
 
 func errUnknownCall(name string) error {
-	return refusal.New(refusal.NotFound, "This cell's release does not know the call %q: upgrade it", name)
+	return apierror.New(apierror.NotFound, "This cell's release does not know the call %q: upgrade it", name)
 }
 
 // serveCell implements celllink.Handler.
@@ -145,7 +145,7 @@ func (l *links) serveCell(ctx context.Context, from tenancy.CellID, name string,
 		return l.encodeAnswer(nil, fsm.ErrNotRaised)
 	}
 	if cell, known := l.cells().Cell(from); known && cell.State == tenancy.CellRemoved && name != heartbeat.name {
-		return l.encodeAnswer(nil, refusal.New(refusal.Conflict, "Cell %s was removed from the service", cell.Name))
+		return l.encodeAnswer(nil, apierror.New(apierror.Conflict, "Cell %s was removed from the service", cell.Name))
 	}
 	if h.anyNode {
 		return l.encodeAnswer(h.run(ctx, from, request))
@@ -210,7 +210,7 @@ func (p packed[C]) unpack() (c C, err error) {
 	decoded, err := command.Decode(p)
 	c, ok := decoded.(C)
 	if !ok {
-		return c, refusal.New(refusal.BadRequest, "Another cell has sent a command that this one cannot read: are their releases too far apart? (%v)", err)
+		return c, apierror.New(apierror.BadRequest, "Another cell has sent a command that this one cannot read: are their releases too far apart? (%v)", err)
 	}
 	return c, nil
 }

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -89,7 +89,7 @@ func (r *Router) findNew(ctx context.Context, name Name, request *Request, homeE
 }
 
 func errNoHome(cause error) error {
-	return refusal.New(refusal.NotReady, "This cell does not know the caller or the tenant, and the home cell cannot be asked").Because(cause)
+	return apierror.New(apierror.NotReady, "This cell does not know the caller or the tenant, and the home cell cannot be asked").Because(cause)
 }
 
 // ask asks the home.
@@ -101,7 +101,7 @@ func (r *Router) ask(ctx context.Context, name Name) (tenancy.Location, error) {
 		defer func() { <-r.asking }()
 		return r.askNow(ctx, name)
 	case <-ctx.Done():
-		return tenancy.Location{}, refusal.New(refusal.NotReady, "Too many requests wait for the home cell")
+		return tenancy.Location{}, apierror.New(apierror.NotReady, "Too many requests wait for the home cell")
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -111,7 +111,7 @@ func (m *mover) run(ctx context.Context) {
 
 func (m *mover) abandon(ctx context.Context, id tenancy.ID) {
 	if residence, _ := m.Machine.Registry().Residence(id); residence.Target != 0 {
-		m.rollBack(ctx, id, residence.Move, refusal.New(refusal.NoLeader, "The source's leader changed"))
+		m.rollBack(ctx, id, residence.Move, apierror.New(apierror.NoLeader, "The source's leader changed"))
 	}
 }
 
@@ -164,7 +164,7 @@ func (m *mover) prepare(ctx context.Context, j *job, residence tenancy.Residence
 		}
 		switch {
 		case err == nil && a.to.Cell != a.target.ID:
-			return nil, refusal.New(refusal.Conflict, "Cell %s has the name of cell %s as a label: remove that, or upgrade the home", m.nameOf(a.to.Cell), a.target.Name)
+			return nil, apierror.New(apierror.Conflict, "Cell %s has the name of cell %s as a label: remove that, or upgrade the home", m.nameOf(a.to.Cell), a.target.Name)
 		case err == nil, !transient(err):
 			return a, err
 		}
@@ -183,7 +183,7 @@ func (m *mover) rollBack(ctx context.Context, id tenancy.ID, epoch uint64, cause
 	residence, _ := m.Machine.Registry().Residence(id)
 	reason := reasonOf(cause)
 	step := tenancy.Step{Kind: tenancy.StepRetry, Epoch: epoch, Text: strings.ToValidUTF8(reason[:min(len(reason), command.MaxStepText)], "")}
-	if residence.Attempts+1 >= maxAttempts || !transient(cause) && (refusal.CodeOf(cause) != refusal.Conflict || residence.Target == 0) {
+	if residence.Attempts+1 >= maxAttempts || !transient(cause) && (apierror.CodeOf(cause) != apierror.Conflict || residence.Target == 0) {
 		step.Kind = tenancy.StepGiveUp
 	}
 	if _, err := m.step(ctx, id, step); err != nil {
@@ -209,7 +209,7 @@ func (m *mover) settle(ctx context.Context, id tenancy.ID) {
 		if !active {
 			_, err := activate.call(ctx, m.links, to.Cell, to)
 			active = err == nil
-			if !active && m.cells().IsPublished(id) && (refusal.CodeOf(err) == refusal.NotFound || isRemoved(m.cells(), to.Cell)) {
+			if !active && m.cells().IsPublished(id) && (apierror.CodeOf(err) == apierror.NotFound || isRemoved(m.cells(), to.Cell)) {
 				// This is the last copy. It stays departed if the step fails.
 				_ = m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDiverge, Epoch: to.Epoch, Cell: to.Cell})
 			}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -31,11 +31,11 @@ func (a *Admin) Move(ctx context.Context, m Move) (none struct{}, err error) {
 	self, _ := cells.Cell(cells.Self)
 	switch residence, _ := registry.Residence(m.Tenant); {
 	case m.Label != "" && self.Has(m.Label) && residence.Phase == tenancy.PhaseResident:
-		return none, refusal.New(refusal.AlreadyExists, "Tenant %s is in cell %s already", m.Tenant, self.Name)
+		return none, apierror.New(apierror.AlreadyExists, "Tenant %s is in cell %s already", m.Tenant, self.Name)
 	case isLeaving(residence) && residence.Wish == m.Label:
 		return none, nil
 	case isLeaving(residence):
-		return none, refusal.New(refusal.Conflict, `Tenant %s is moving already: "nexus tenant move %[1]s --cancel" ends that move`, m.Tenant)
+		return none, apierror.New(apierror.Conflict, `Tenant %s is moving already: "nexus tenant move %[1]s --cancel" ends that move`, m.Tenant)
 	}
 	// A move waits for a home or a target that does not answer, and is checked again before each attempt.
 	if _, err := a.mover.findTarget(ctx, a.Overview(ctx).Cells, m.Tenant, m.Label); err != nil && !transient(err) {
@@ -64,7 +64,7 @@ func (m *mover) cancel(ctx context.Context, id tenancy.ID) (err error) {
 		case residence.Phase == tenancy.PhaseResident && residence.Failure == reasonCanceled:
 			return nil
 		case !isLeaving(residence):
-			return refusal.New(refusal.Conflict, "Tenant %s is not moving: it is in cell %s", id, m.nameOf(registry.Location(id).Cell))
+			return apierror.New(apierror.Conflict, "Tenant %s is not moving: it is in cell %s", id, m.nameOf(registry.Location(id).Cell))
 		}
 		if _, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepGiveUp, Epoch: residence.Move, Text: reasonCanceled}); !errors.Is(err, tenancy.ErrStep) {
 			break

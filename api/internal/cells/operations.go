@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // Operations serves operators on any node: it checks their permissions, and has the leader's Admin make changes. It is safe for
-// concurrent use, and its errors are *refusal.Error.
+// concurrent use, and its errors are *apierror.Error.
 type Operations struct {
 	admin *Admin
 	gate  *admission.Gate
@@ -78,7 +78,7 @@ func (o *Operations) allowNewCell(p tenancy.Principal) error {
 	if err := o.gate.Allow(p, tenancy.FunctionClusterWrite); err != nil || p.Allows(tenancy.FunctionBackup) || p.Allows(tenancy.FunctionKeyWrite) {
 		return err
 	}
-	return refusal.New(refusal.FunctionNotAllowed, "Cells can read each other's tenants, so this needs the permission backup or key.write besides cluster.write")
+	return apierror.New(apierror.FunctionNotAllowed, "Cells can read each other's tenants, so this needs the permission backup or key.write besides cluster.write")
 }
 
 // Discard deletes a lost tenant, or this cell's diverged copy of one.
@@ -124,7 +124,7 @@ func (o *Operations) Leave(ctx context.Context, p tenancy.Principal, force bool)
 func (o *Operations) findHolding(text string) (tenancy.ID, error) {
 	id, err := tenancy.ParseID(text)
 	if _, owned := o.admin.Machine.Holding(id); err != nil || !owned {
-		return id, refusal.New(refusal.NotFound, "There is no tenant %q", text)
+		return id, apierror.New(apierror.NotFound, "There is no tenant %q", text)
 	}
 	return id, nil
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
@@ -41,9 +41,9 @@ func (n Newcomer) reservedAs() tenancy.Route {
 	return tenancy.RouteOfName(n.Name)
 }
 
-var errAwaitsJoin = refusal.New(refusal.Conflict, `This cluster has cell.await_join, and creates no tenant until "nexus cell join"`)
+var errAwaitsJoin = apierror.New(apierror.Conflict, `This cluster has cell.await_join, and creates no tenant until "nexus cell join"`)
 
-// Locate returns the cell in which a tenant is to be created; zero in a single cluster. Errors are *refusal.Error.
+// Locate returns the cell in which a tenant is to be created; zero in a single cluster. Errors are *apierror.Error.
 func (p *Placer) Locate(ctx context.Context, n Newcomer) (at tenancy.Location, elsewhere bool, err error) {
 	cells := p.cells()
 	switch {
@@ -62,16 +62,16 @@ func (p *Placer) Locate(ctx context.Context, n Newcomer) (at tenancy.Location, e
 		return at, false, errLostHolder(placed[0].Tenant)
 	}
 	if cell, known := p.cells().Cell(placed[0].Cell); known && n.Label != "" && !cell.Has(n.Label) {
-		return at, false, refusal.New(refusal.AlreadyExists, "Tenant %s in cell %s has that name or user", placed[0].Tenant, cell.Name)
+		return at, false, apierror.New(apierror.AlreadyExists, "Tenant %s in cell %s has that name or user", placed[0].Tenant, cell.Name)
 	}
 	return placed[0], placed[0].Cell != cells.Self, nil
 }
 
 func errLostHolder(id tenancy.ID) error {
-	return refusal.New(refusal.AlreadyExists, `The lost tenant %s has that name or user: see "nexus doctor"`, id)
+	return apierror.New(apierror.AlreadyExists, `The lost tenant %s has that name or user: see "nexus doctor"`, id)
 }
 
-// Reserve lets this cell create a tenant, on its leader. Errors are *refusal.Error.
+// Reserve lets this cell create a tenant, on its leader. Errors are *apierror.Error.
 func (p *Placer) Reserve(ctx context.Context, n Newcomer) error {
 	p.Publish(ctx) // the name may be that of a tenant that was just deleted
 	at, elsewhere, err := p.Locate(ctx, n)
@@ -79,14 +79,14 @@ func (p *Placer) Reserve(ctx context.Context, n Newcomer) error {
 		return err
 	}
 	if elsewhere {
-		return refusal.New(refusal.AlreadyExists, "Tenant %s in cell %s has that name or user", at.Tenant, p.nameOf(at.Cell))
+		return apierror.New(apierror.AlreadyExists, "Tenant %s in cell %s has that name or user", at.Tenant, p.nameOf(at.Cell))
 	}
 	if p.cells().LostAt(at.Tenant) != 0 {
 		return errLostHolder(at.Tenant)
 	}
 	registry := p.Machine.Registry()
 	if former := registry.TenantOfUser(n.User); former != at.Tenant && registry.CheckOwned(former) != nil {
-		return refusal.New(refusal.NotReady, "This cell is still deleting its copy of the user's former tenant %s: try again", former)
+		return apierror.New(apierror.NotReady, "This cell is still deleting its copy of the user's former tenant %s: try again", former)
 	}
 	_, err = p.propose(ctx, &command.NoteDirectory{Reservations: []command.Reservation{{Route: n.reservedAs(), Location: at}}})
 	return err
@@ -257,7 +257,7 @@ func (c *Config) serveBarred(_ context.Context, _ tenancy.CellID, users []userTe
 // inheritSuspensions lets those tenants begin suspended. Giving a tenant up is no decision to resume its user.
 func (p *Placer) inheritSuspensions(ctx context.Context, users []userTenant) error {
 	ids, err := askBarred.call(ctx, p.links, tenancy.HomeCell, users)
-	if refusal.CodeOf(err) == refusal.NotFound { // a home of release 0.23.0
+	if apierror.CodeOf(err) == apierror.NotFound { // a home of release 0.23.0
 		return nil
 	} else if len(ids) == 0 {
 		return err

@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -75,7 +75,7 @@ func (a *Admin) SharePlans(ctx context.Context) (usage []plans.Usage, missing []
 func (a *Admin) CheckPlanChange(ctx context.Context) error {
 	switch cells := a.cells(); {
 	case !cells.Member() && a.AwaitJoin, cells.Self > tenancy.HomeCell:
-		return refusal.New(refusal.Conflict, "All cells have the plans of the home: change them there")
+		return apierror.New(apierror.Conflict, "All cells have the plans of the home: change them there")
 	case !cells.Member():
 		return nil
 	case cells.Unconfirmed: // a cell may have newer plans

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 const (
@@ -51,5 +51,5 @@ func (a *attempt) awaitBatches(ctx context.Context, bar bool) error {
 		a.job.freeSlot()
 		a.job.enter(stageSwitching, "A write in batches, an import or a usage report of the tenant runs, and the move waits for its end")
 	}
-	return refusal.New(refusal.BadRequest, "A write in batches or an import of the tenant has not ended within %v", maxBatchWait)
+	return apierror.New(apierror.BadRequest, "A write in batches or an import of the tenant has not ended within %v", maxBatchWait)
 }

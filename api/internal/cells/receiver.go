@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/copypiece"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -65,7 +65,7 @@ func newReceiver(c *Config, l *links, m *member, n *nodes) *receiver {
 	write.serve(l, r.write)
 	activate.serve(l, func(ctx context.Context, from tenancy.CellID, attempt tenancy.Location) (none struct{}, err error) {
 		if r.cells().Member() && r.cells().LostAt(attempt.Tenant) != 0 {
-			return none, refusal.New(refusal.NotFound, "The target has lost tenant %s", attempt.Tenant)
+			return none, apierror.New(apierror.NotFound, "The target has lost tenant %s", attempt.Tenant)
 		}
 		if residence, _ := r.Machine.Registry().Residence(attempt.Tenant); residence.Epoch >= attempt.Epoch {
 			return none, nil
@@ -118,7 +118,7 @@ func (r *receiver) checkArrival(from tenancy.CellID, c *command.BeginArrival) er
 	case c.From.Cell != from:
 		return tenancy.ErrStep
 	case cells.Unconfirmed, self.State != tenancy.CellOpen:
-		return refusal.New(refusal.NotReady, "Cell %s takes no tenants now", self.Name)
+		return apierror.New(apierror.NotReady, "Cell %s takes no tenants now", self.Name)
 	}
 	return nil
 }
@@ -145,20 +145,20 @@ func (p *piece) replay(on *graph.Graph, draft *graph.Draft) error {
 	case p.applied(on):
 		return nil
 	case has != p.Before:
-		return refusal.New(refusal.Conflict, "The copy has the digest %s instead of %s", has, p.Before)
+		return apierror.New(apierror.Conflict, "The copy has the digest %s instead of %s", has, p.Before)
 	}
 	for _, changes := range p.Changes {
 		if err := draft.ReplayCopy(changes); errors.Is(err, graph.ErrBuilding) || err != nil && draft.HandOutFailed() {
 			return err
 		} else if err != nil {
-			return refusal.New(refusal.Conflict, "The target cannot apply a write: %s", err)
+			return apierror.New(apierror.Conflict, "The target cannot apply a write: %s", err)
 		}
 	}
 	if made := draft.Graph().Meta().Digest; made != p.After {
-		return refusal.New(refusal.Conflict, "A write gives the copy the digest %s instead of %s", made, p.After)
+		return apierror.New(apierror.Conflict, "A write gives the copy the digest %s instead of %s", made, p.After)
 	}
 	if p.Stream != nil && draft.Graph().Meta().Capture.End != *p.Stream {
-		return refusal.New(refusal.Conflict, "A write gives the copy other events than its source has")
+		return apierror.New(apierror.Conflict, "A write gives the copy other events than its source has")
 	}
 	return nil
 }
@@ -189,7 +189,7 @@ func (r *receiver) verify(from tenancy.CellID, c *command.SealArrival) error {
 		if err != nil {
 			return err
 		} else if meta.Digest != c.Databases[i].Digest {
-			return refusal.New(refusal.Conflict, "The copy of a database has the digest %s, but the source has %s", meta.Digest, c.Databases[i].Digest)
+			return apierror.New(apierror.Conflict, "The copy of a database has the digest %s, but the source has %s", meta.Digest, c.Databases[i].Digest)
 		}
 		c.Databases[i].Verified = meta.Stamp
 	}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -39,7 +39,7 @@ func sizeOf(r *tenancy.Record) int {
 
 func (h *home) serveMerge(ctx context.Context, from tenancy.CellID, request packed[*command.MergeRecords]) (answer mergedRecords, err error) {
 	if h.Machine.FeatureLevel() < command.LevelIdentities {
-		return answer, refusal.New(refusal.NotFound, "Cell %s keeps no records yet", h.nameOf(h.cells().Self))
+		return answer, apierror.New(apierror.NotFound, "Cell %s keeps no records yet", h.nameOf(h.cells().Self))
 	}
 	sent, err := request.unpack()
 	if err != nil {
@@ -106,7 +106,7 @@ func (l *links) sendRecords(ctx context.Context, to tenancy.CellID, ids []tenanc
 	if err == nil {
 		answer, err = mergeRecords.call(ctx, l, to, request)
 	}
-	if refusal.CodeOf(err) == refusal.NotFound {
+	if apierror.CodeOf(err) == apierror.NotFound {
 		return nil, answer, nil
 	}
 	return c.Records, answer, err
@@ -166,7 +166,7 @@ func (l *links) settleRecords(ctx context.Context, sent []tenancy.Record, answer
 
 // errRepairLevel says why a service that is not wholly upgraded cannot finish a restore.
 func errRepairLevel(who string) error {
-	return refusal.New(refusal.Conflict, `%s is below feature level %d, which cells need after a restore: upgrade it, and run "nexus upgrade finalize" there`, who, command.LevelIdentities)
+	return apierror.New(apierror.Conflict, `%s is below feature level %d, which cells need after a restore: upgrade it, and run "nexus upgrade finalize" there`, who, command.LevelIdentities)
 }
 
 // checkKeepsRecords refuses to take part in the repair of a restore unless the home and the asking cell both keep records.
@@ -176,7 +176,7 @@ func (d *directory) checkKeepsRecords(from tenancy.CellID) error {
 	}
 	report, _ := d.rooms.last(from)
 	if report == nil {
-		return refusal.New(refusal.NotReady, "The cell has not reported to this leader of the home yet")
+		return apierror.New(apierror.NotReady, "The cell has not reported to this leader of the home yet")
 	}
 	if cell, known := d.machine.Registry().Cells().Cell(from); known && report.Level < command.LevelIdentities {
 		return errRepairLevel("Cell " + cell.Name)

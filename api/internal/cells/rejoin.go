@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -80,7 +80,7 @@ func (c *Config) withoutRevived(records []tenancy.Cell) []tenancy.Cell {
 	})
 }
 
-var errReplaced = refusal.New(refusal.AlreadyExists, "Another cluster has taken the place of this cell")
+var errReplaced = apierror.New(apierror.AlreadyExists, "Another cluster has taken the place of this cell")
 
 // replaced reports whether an application without a ticket comes from a cluster that has been replaced in this history.
 func (h *home) replaced(app *application) bool {
@@ -102,7 +102,7 @@ func (m *member) fenceIfReplaced(ctx context.Context) error {
 	asking, cancel := context.WithTimeout(ctx, beatEvery)
 	defer cancel()
 	answer, err := m.links.link.Join(asking, home, request)
-	if err != nil || refusal.CodeOf(decodeAnswer(answer, new([]byte))) != errReplaced.Code {
+	if err != nil || apierror.CodeOf(decodeAnswer(answer, new([]byte))) != errReplaced.Code {
 		return nil
 	}
 	m.Logger.Error("another cluster has taken the place of this cell, which serves no tenant any more")

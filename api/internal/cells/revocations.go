@@ -6,7 +6,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -112,11 +112,11 @@ func (p *Placer) RevokeLostKey(ctx context.Context, id string) (former fsm.Forme
 		return former, err
 	}
 	if former.Tenant.IsZero() {
-		return former, refusal.New(refusal.NotFound, "There is no such key. If a file has it, no import will bring it back. If HiveHub has generated it, revoke it there")
+		return former, apierror.New(apierror.NotFound, "There is no such key. If a file has it, no import will bring it back. If HiveHub has generated it, revoke it there")
 	}
 	if at := former.Reaches; at.Cell != 0 {
 		if _, err := recheck.call(ctx, p.links, at.Cell, at); err != nil {
-			return former, refusal.New(refusal.NotReady, "Cell %s has not confirmed the revocation, so the key may still work through HiveHub's gateway: try again", p.nameOf(at.Cell)).Because(err)
+			return former, apierror.New(apierror.NotReady, "Cell %s has not confirmed the revocation, so the key may still work through HiveHub's gateway: try again", p.nameOf(at.Cell)).Because(err)
 		}
 	}
 	return former, nil
@@ -136,7 +136,7 @@ func (p *Placer) formerKey(ctx context.Context, id string) (fsm.FormerKey, error
 		return fsm.FormerKey{}, fsm.ErrKeyUnknown // --cell has named another cell than the key's
 	}
 	former, err := askFormerKey.call(ctx, p.links, tenancy.HomeCell, id)
-	if refusal.CodeOf(err) == refusal.NotFound { // a home of release 0.23.0 has no records
+	if apierror.CodeOf(err) == apierror.NotFound { // a home of release 0.23.0 has no records
 		err = nil
 	}
 	former.Tenant = cmp.Or(at.Tenant, former.Tenant)

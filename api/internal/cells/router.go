@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -111,7 +111,7 @@ func (r *Router) Unready() string {
 }
 
 // Enter finds the cell of a request, and waits while its tenant is between two. What names no tenant runs here, and so does
-// what names none that exists, to be refused as in a single cluster. Errors are *refusal.Error.
+// what names none that exists, to be refused as in a single cluster. Errors are *apierror.Error.
 func (r *Router) Enter(ctx context.Context, request Request) (Pass, error) {
 	registry := r.Machine.Registry()
 	if !registry.Cells().Member() {
@@ -248,7 +248,7 @@ func (r *Router) decide(registry *fsm.Registry, at tenancy.Location, request *Re
 	return Pass{Location: owner, Elsewhere: true}, nil, true
 }
 
-var errUnconfirmed = refusal.New(refusal.NotReady,
+var errUnconfirmed = apierror.New(apierror.NotReady,
 	`This cell was restored, and serves no tenant until it has compared them with the directory: "nexus cell ls" says what it waits for`)
 
 // await decides a request whose tenant is moving, or that this node has not heard of yet.
@@ -258,7 +258,7 @@ func (r *Router) await(ctx context.Context, at tenancy.Location, request *Reques
 	}
 	defer r.waiting.Add(-1)
 	if r.waiting.Add(1) > maxHeld {
-		return Pass{}, refusal.New(refusal.Overloaded, "moves: %d requests already wait on this node for tenants that move", maxHeld)
+		return Pass{}, apierror.New(apierror.Overloaded, "moves: %d requests already wait on this node for tenants that move", maxHeld)
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.cutOffWait()+holdSlack)
 	defer cancel()
@@ -317,7 +317,7 @@ func (c *Config) cutOffWait() time.Duration { return c.MaxStaleness + c.MaxStale
 // Redirected notes the answer of a cell that does not own a tenant any more.
 func (r *Router) Redirected(to tenancy.Location) { r.cache.put(Name{Tenant: to.Tenant}, to) }
 
-// OtherCell returns the cell with a name; 0 if it is this one. Errors are *refusal.Error.
+// OtherCell returns the cell with a name; 0 if it is this one. Errors are *apierror.Error.
 func (r *Router) OtherCell(name string) (tenancy.CellID, error) {
 	cells := r.cells()
 	if !cells.Member() {

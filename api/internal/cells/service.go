@@ -6,13 +6,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/meter"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -51,7 +51,7 @@ type Config struct {
 	// AwaitJoin is cell.await_join: the cluster creates no tenant until it is a cell.
 	AwaitJoin bool
 	Version   string
-	Explainer *refusal.Explainer
+	Explainer *apierror.Explainer
 	Logger    *slog.Logger
 
 	jobs *jobs

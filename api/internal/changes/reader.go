@@ -8,9 +8,9 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/recent"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
@@ -42,7 +42,7 @@ type Config struct {
 	Leaving func() bool
 }
 
-// Reader serves the routes of changes. It is safe for concurrent use. Its errors are *refusal.Error.
+// Reader serves the routes of changes. It is safe for concurrent use. Its errors are *apierror.Error.
 type Reader struct {
 	config  Config
 	waiters *waiters
@@ -185,9 +185,9 @@ type tooLargeError struct{ event graph.Cursor }
 func (*tooLargeError) Error() string { return "an event is too large" }
 
 // refusal is the answer if that is the first event. Trying again would not help, so it tells the reader how to go on.
-func (e *tooLargeError) refusal() *refusal.Error {
+func (e *tooLargeError) refusal() *apierror.Error {
 	id := FormatCursor(e.event)
-	refused := refusal.New(refusal.QueryLimitExceeded, "The event %s needs more memory than this node has for all queries", id)
+	refused := apierror.New(apierror.QueryLimitExceeded, "The event %s needs more memory than this node has for all queries", id)
 	refused.Hint = "Have memory.budget raised, leave the event out with selectors, or go on without it with \"after\": \"" + id + "\""
 	return refused
 }

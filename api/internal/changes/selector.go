@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
@@ -48,7 +48,7 @@ var (
 // ParseSelectors reads Neo4j's selectors. A null field is refused, since it would silently select more.
 func ParseSelectors(list []value.Value, budget Budget) (Selectors, error) {
 	if len(list) > maxSelectors {
-		return nil, refusal.New(refusal.BadRequest, "A read of changes can have %d selectors, not %d", maxSelectors, len(list))
+		return nil, apierror.New(apierror.BadRequest, "A read of changes can have %d selectors, not %d", maxSelectors, len(list))
 	}
 	selectors := make(Selectors, len(list))
 	for i, item := range list {
@@ -57,7 +57,7 @@ func ParseSelectors(list []value.Value, budget Budget) (Selectors, error) {
 			return nil, p.refused
 		}
 		if p.fault != "" {
-			return nil, refusal.New(refusal.BadRequest, "Selector %d is invalid: %s", i+1, p.fault)
+			return nil, apierror.New(apierror.BadRequest, "Selector %d is invalid: %s", i+1, p.fault)
 		}
 		selectors[i] = p.conditions
 	}

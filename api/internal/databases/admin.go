@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -107,7 +107,7 @@ func (a *Admin) expected(tenant tenancy.ID, c *Command) (*tenancy.DatabaseID, er
 	}
 	target, exists := a.config.Machine.Registry().Database(tenant, c.Name)
 	if !exists || c.ReplacedID != ID(a.config.Machine, fsm.Place{Tenant: tenant, Database: target.Number}) {
-		return nil, refusal.New(refusal.Conflict, "No database %q has the id %.32q, so nothing was changed: an earlier request may have replaced or dropped it", c.Name, c.ReplacedID)
+		return nil, apierror.New(apierror.Conflict, "No database %q has the id %.32q, so nothing was changed: an earlier request may have replaced or dropped it", c.Name, c.ReplacedID)
 	}
 	return &target.Number, nil
 }
@@ -154,7 +154,7 @@ func (c *Command) nothingToDo() error {
 	case c.Lenient:
 		return nil
 	case c.Drop:
-		return refusal.NoDatabase(c.Name)
+		return apierror.NoDatabase(c.Name)
 	}
 	return fsm.ErrDatabaseExists
 }
@@ -246,13 +246,13 @@ func (c *Command) resolveNames(p tenancy.Principal) error {
 	}
 	c.Name = tenancy.CanonicalDatabase(c.Name)
 	if c.Drop && c.Name == tenancy.DefaultDatabase {
-		return refusal.New(refusal.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
+		return apierror.New(apierror.BadRequest, "The database %q cannot be deleted", tenancy.DefaultDatabase)
 	}
 	if err := p.Binding().CheckDatabase(c.Name); err != nil || c.CopyOf == "" {
 		return err
 	}
 	if c.CopyOf = tenancy.CanonicalDatabase(c.CopyOf); c.CopyOf == c.Name {
-		return refusal.New(refusal.BadRequest, "The database %q cannot be a copy of itself", c.Name)
+		return apierror.New(apierror.BadRequest, "The database %q cannot be a copy of itself", c.Name)
 	}
 	return p.Binding().CheckDatabase(c.CopyOf)
 }

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/fsm"
@@ -29,8 +29,8 @@ const (
 )
 
 var (
-	errSourceChanged = refusal.New(refusal.Conflict, "The source was dropped or replaced before the copy began, and nothing was changed")
-	errCancelled     = refusal.New(refusal.Conflict, "An operator's move or restore of the tenant has cancelled the copy, and nothing was changed")
+	errSourceChanged = apierror.New(apierror.Conflict, "The source was dropped or replaced before the copy began, and nothing was changed")
+	errCancelled     = apierror.New(apierror.Conflict, "An operator's move or restore of the tenant has cancelled the copy, and nothing was changed")
 )
 
 // copying is one attempt at a copy, in one term.
@@ -150,7 +150,7 @@ func (c *copying) withoutEffect(ctx context.Context, err error) error {
 	case errors.Is(err, fsm.ErrSetUnknown), errors.Is(err, fsm.ErrDatabaseUnknown):
 		return errCancelled
 	case lacksMemory:
-		refused := refusal.New(refusal.StorageQuotaExceeded, "The copy does not fit into the leader's memory.budget of %d bytes beside the tenant's databases", big.BudgetBytes)
+		refused := apierror.New(apierror.StorageQuotaExceeded, "The copy does not fit into the leader's memory.budget of %d bytes beside the tenant's databases", big.BudgetBytes)
 		if c.order.Replaces != nil {
 			refused.Hint = "the database that it replaces counts too: delete its data first, or raise memory.budget on the nodes"
 		}

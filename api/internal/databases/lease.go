@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/sleep"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -34,9 +34,9 @@ const (
 
 // Clients repeat none of these by themselves.
 var (
-	errAbandoned = refusal.New(refusal.QueryKilled, "The copy was cancelled, because a node did not respond or the leader has changed. Nothing was changed")
-	errHung      = refusal.New(refusal.QueryKilled, "A node has just been unresponsive, so this replacement may be stale. Nothing was changed")
-	errLost      = refusal.New(refusal.UnknownOutcome, "The leader has stopped responding during the copy")
+	errAbandoned = apierror.New(apierror.QueryKilled, "The copy was cancelled, because a node did not respond or the leader has changed. Nothing was changed")
+	errHung      = apierror.New(apierror.QueryKilled, "A node has just been unresponsive, so this replacement may be stale. Nothing was changed")
+	errLost      = apierror.New(apierror.UnknownOutcome, "The leader has stopped responding during the copy")
 )
 
 // lease says until when the other side is known to follow a copy.

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -70,7 +70,7 @@ func (a *Admin) runCopy(ctx context.Context, p tenancy.Principal, c *Command, ch
 	if charged != nil {
 		charged.AddWrites(outcome.MoreWrites)
 	}
-	if c.Lenient && refusal.CodeOf(err) == refusal.AlreadyExists { // it was created meanwhile
+	if c.Lenient && apierror.CodeOf(err) == apierror.AlreadyExists { // it was created meanwhile
 		return a.recordNothing(ctx, p, c, charged)
 	}
 	return outcome, err

@@ -3,16 +3,16 @@ package databases
 import (
 	"sync"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 var (
-	errBusy = refusal.New(refusal.Conflict, "Another copy of this tenant is in progress: send this one when that has ended")
+	errBusy = apierror.New(apierror.Conflict, "Another copy of this tenant is in progress: send this one when that has ended")
 	// A conflict would say that the request has no effect, and its first attempt may still have one.
-	errStillRunning = refusal.New(refusal.UnknownOutcome, "An earlier request with this Idempotency-Key is still copying: send it again later")
+	errStillRunning = apierror.New(apierror.UnknownOutcome, "An earlier request with this Idempotency-Key is still copying: send it again later")
 )
 
 // slot is the running copy of a tenant.

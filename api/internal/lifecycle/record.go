@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -70,7 +70,7 @@ func (r *Request) caller() tenancy.Principal {
 }
 
 // OutcomeOf returns the outcome and the code of a request that ended with err.
-func OutcomeOf(err *refusal.Error) (audit.Outcome, string) {
+func OutcomeOf(err *apierror.Error) (audit.Outcome, string) {
 	if err == nil {
 		return audit.OK, ""
 	}

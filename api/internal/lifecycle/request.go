@@ -7,18 +7,18 @@ import (
 
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/meter"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
 // Request is one request, from its arrival to its audit record. Its frontend sets the exported fields as it learns them.
-// It is not safe for concurrent use. The errors of its methods are *refusal.Error.
+// It is not safe for concurrent use. The errors of its methods are *apierror.Error.
 type Request struct {
 	ID      string
 	Started time.Time
@@ -43,7 +43,7 @@ type Request struct {
 	// Rows is the number of rows returned; -1 for none.
 	Rows int64
 	// Err is nil if the request succeeded. It is also set for an error within a response that reports success.
-	Err *refusal.Error
+	Err *apierror.Error
 	// Status is that of an HTTP response.
 	Status int
 
@@ -164,7 +164,7 @@ func (r *Request) Deny() {
 // countForTenant adds the request to its tenant's recent load. It was refused if a permission, a limit or a full queue stopped it.
 func (r *Request) countForTenant(now time.Time) {
 	outcome, _ := OutcomeOf(r.Err)
-	refused := outcome == audit.Denied || r.Err != nil && (r.Err.Code == refusal.Overloaded || r.Err.Code == refusal.QueryLimitExceeded)
+	refused := outcome == audit.Denied || r.Err != nil && (r.Err.Code == apierror.Overloaded || r.Err.Code == apierror.QueryLimitExceeded)
 	r.pipeline.recent.Request(r.Principal.Tenant(), now, refused)
 }
 

@@ -4,7 +4,7 @@
 package messagesize
 
 import (
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -26,8 +26,8 @@ type Limit struct {
 }
 
 // Refusal returns the error for a larger request.
-func (l Limit) Refusal() *refusal.Error {
-	return refusal.New(refusal.PayloadTooLarge, "The request is larger than this server accepts, %d bytes (%s): send the rows in several requests%s",
+func (l Limit) Refusal() *apierror.Error {
+	return apierror.New(apierror.PayloadTooLarge, "The request is larger than this server accepts, %d bytes (%s): send the rows in several requests%s",
 		l.Bytes, l.name, l.remedy)
 }
 
@@ -57,7 +57,7 @@ func (p Policy) Of(tenant tenancy.ID, configuredBytes int64) Limit {
 	limit, registry := p.Node, p.Machine.Registry()
 	if account, known := registry.Account(tenant); known && registry.CheckOwned(tenant) == nil {
 		if bytes, limited := account.Limits.MaxQueryMemoryBytes.Number(); limited && bytes < uint64(limit.Bytes) {
-			limit = Limit{int64(bytes), refusal.LimitMemory, ", or have that limit of the tenant raised"}
+			limit = Limit{int64(bytes), apierror.LimitMemory, ", or have that limit of the tenant raised"}
 		}
 	}
 	if limit.Bytes <= configuredBytes {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
@@ -95,13 +95,13 @@ var statuses = map[subject]status{
 	condition(ast.ConditionDatabaseExists): {"Neo.ClientError.Database.ExistingDatabaseFound", "Database name or alias already exists. {message}"},
 	condition(ast.ConditionNoDatabase):     {"", "Database does not exist. Database name: '{0}'."},
 
-	condition(refusal.ConditionExplicitTransaction): { // on this code and these words, libraries send the query again by itself
+	condition(apierror.ConditionExplicitTransaction): { // on this code and these words, libraries send the query again by itself
 		"Neo.DatabaseError.Transaction.TransactionStartFailed",
 		"A query with 'CALL { ... } IN TRANSACTIONS' can only be executed in an implicit transaction, but tried to execute in an explicit transaction.",
 	},
 
-	condition(refusal.ConditionDeadlock): {"Neo.TransientError.Transaction.DeadlockDetected", ""},
-	condition(refusal.ConditionLockWait): {"Neo.ClientError.Transaction.LockClientStopped", "The transaction has been terminated. {message}"},
+	condition(apierror.ConditionDeadlock): {"Neo.TransientError.Transaction.DeadlockDetected", ""},
+	condition(apierror.ConditionLockWait): {"Neo.ClientError.Transaction.LockClientStopped", "The transaction has been terminated. {message}"},
 
 	detail("ProcedureNotFound"): {codeNoCall, ""},
 	detail("SchemaNotFound"):    {schemaError + "IndexNotFound", ""},
@@ -112,20 +112,20 @@ var statuses = map[subject]status{
 	errorType(cypher.ArithmeticError): {statementError + "ArithmeticError", ""},
 	errorType(cypher.EntityNotFound):  {statementError + "EntityNotFound", ""},
 
-	limit(refusal.LimitTimeout): {CodeTimedOut, "The transaction has been terminated. {message}"},
-	limit(refusal.LimitQueryMs): {"Neo.ClientError.Transaction.TransactionTimedOut", "The transaction has been terminated. {message}"},
-	limit(refusal.LimitMemory):  {"Neo.ClientError.General.TransactionOutOfMemoryError", ""},
+	limit(apierror.LimitTimeout): {CodeTimedOut, "The transaction has been terminated. {message}"},
+	limit(apierror.LimitQueryMs): {"Neo.ClientError.Transaction.TransactionTimedOut", "The transaction has been terminated. {message}"},
+	limit(apierror.LimitMemory):  {"Neo.ClientError.General.TransactionOutOfMemoryError", ""},
 }
 
 // statusOf returns the closest status of an error with the arguments of its message; the zero status if there is none.
-func statusOf(e *refusal.Error) (status, []string) {
+func statusOf(e *apierror.Error) (status, []string) {
 	if c := e.More.Condition; c != nil {
 		if s, ok := statuses[condition(c.Name)]; ok { // a newer node may know more of them
 			return s, c.Arguments
 		}
 	}
 	switch {
-	case e.Code == refusal.QueryLimitExceeded:
+	case e.Code == apierror.QueryLimitExceeded:
 		return statuses[limit(e.Quota)], nil
 	case e.Cypher != nil:
 		return cmp.Or(statuses[detail(e.Cypher.Detail)], statuses[errorType(e.Cypher.Type)]), nil
@@ -135,20 +135,20 @@ func statusOf(e *refusal.Error) (status, []string) {
 
 // Translate returns an error of the service as Neo4j would report it. Neo4j has no fields for the hint and the place in the
 // query, so the message gets them.
-func Translate(e *refusal.Error) Failure {
+func Translate(e *apierror.Error) Failure {
 	s, arguments := statusOf(e)
-	f := Failure{cmp.Or(s.code, failureCodes[e.Code], failureCodes[refusal.Internal]), s.fill(e, arguments)}
+	f := Failure{cmp.Or(s.code, failureCodes[e.Code], failureCodes[apierror.Internal]), s.fill(e, arguments)}
 	if e.Hint != "" {
 		f.Message += " (" + e.Hint + ")"
 	}
-	if at := e.Position; at != nil && e.Code == refusal.QuerySyntax {
+	if at := e.Position; at != nil && e.Code == apierror.QuerySyntax {
 		f.Message += fmt.Sprintf(" (line %d, column %d (offset: %d))", at.Line, at.Column, at.Offset)
 	}
 	return f
 }
 
 // fill returns the message. It replaces in one pass, so that a user's text is never taken for a placeholder.
-func (s status) fill(e *refusal.Error, arguments []string) string {
+func (s status) fill(e *apierror.Error, arguments []string) string {
 	template := s.message
 	switch {
 	case template == "":

@@ -6,7 +6,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v6/neo4j"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
@@ -18,7 +18,7 @@ func TestFailureCodes_AreRetriedAsRefusalsAre(t *testing.T) {
 			t.Errorf("%s becomes %s: drivers retry it: %v, want %v", code, name, retried, want)
 		}
 	}
-	for _, code := range refusal.Codes() {
+	for _, code := range apierror.Codes() {
 		if _, ok := failureCodes[code]; !ok {
 			t.Errorf("%s has no code of Neo4j", code)
 		}
@@ -27,14 +27,14 @@ func TestFailureCodes_AreRetriedAsRefusalsAre(t *testing.T) {
 
 func TestStatuses_AreNotRetried(t *testing.T) {
 	for of, s := range statuses {
-		if retried := neo4j.IsRetryable(&neo4j.Neo4jError{Code: s.code}); retried != (of == condition(refusal.ConditionDeadlock)) {
+		if retried := neo4j.IsRetryable(&neo4j.Neo4jError{Code: s.code}); retried != (of == condition(apierror.ConditionDeadlock)) {
 			t.Errorf("%v: drivers retry %s: %v", of, s.code, retried)
 		}
 	}
 }
 
 func TestTranslate_KeepsWhatWasCommitted(t *testing.T) {
-	e := refusal.New(refusal.ConstraintViolation, "node 1 still has 2 relationships")
+	e := apierror.New(apierror.ConstraintViolation, "node 1 still has 2 relationships")
 	e.More.Condition = ast.NewCondition(ast.ConditionConnectedNode, "1")
 	if got := Translate(e.AfterBatches(3)).Message; !strings.Contains(got, "node<1>") || !strings.Contains(got, "3 batches") {
 		t.Errorf("got %q", got)

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -22,7 +22,7 @@ type Cells interface {
 	SharePlans(ctx context.Context) (usage []Usage, missing []string)
 }
 
-// Admin serves operators on any node. It is safe for concurrent use, and its errors are *refusal.Error.
+// Admin serves operators on any node. It is safe for concurrent use, and its errors are *apierror.Error.
 type Admin struct {
 	catalog *Catalog
 	cells   Cells
@@ -124,14 +124,14 @@ func (a *Admin) replace(ctx context.Context, edited edit, r Request) (err error)
 		return err
 	}
 	if err := next.Check(); err != nil {
-		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+		return apierror.New(apierror.BadRequest, "%s", apierror.Sentence(err.Error()))
 	}
 	return a.catalog.Replace(ctx, table.Revision, next)
 }
 
 func added(_ context.Context, table tenancy.PlanTable, r Request) ([]tenancy.Plan, error) {
 	if plan, err := table.Lookup(r.Name); err == nil {
-		return nil, refusal.New(refusal.AlreadyExists, "Plan %q exists already", plan.Name)
+		return nil, apierror.New(apierror.AlreadyExists, "Plan %q exists already", plan.Name)
 	}
 	plan, err := table.Resolve(cmp.Or(r.From, hivehub.FallbackPlan), r.Limits)
 	if err != nil {
@@ -145,7 +145,7 @@ func added(_ context.Context, table tenancy.PlanTable, r Request) ([]tenancy.Pla
 func find(table tenancy.PlanTable, name string) ([]tenancy.Plan, int, error) {
 	plan, err := table.Lookup(name)
 	if err != nil {
-		return nil, 0, refusal.New(refusal.NotFound, "%s", refusal.Sentence(err.Error()))
+		return nil, 0, apierror.New(apierror.NotFound, "%s", apierror.Sentence(err.Error()))
 	}
 	plans := table.All()
 	return plans, slices.Index(plans, plan), nil
@@ -157,7 +157,7 @@ func changed(_ context.Context, table tenancy.PlanTable, r Request) ([]tenancy.P
 		return nil, err
 	}
 	if r.Limits == (tenancy.Limits{}) {
-		return nil, refusal.New(refusal.BadRequest, "limits must name a limit to change")
+		return nil, apierror.New(apierror.BadRequest, "limits must name a limit to change")
 	}
 	plans[at].Limits = r.Limits.Over(plans[at].Limits)
 	return plans, nil
@@ -171,11 +171,11 @@ func (a *Admin) removed(ctx context.Context, table tenancy.PlanTable, r Request)
 	overview := a.overview(ctx)
 	switch row := overview.row(r.Name); {
 	case row.Default:
-		return nil, refusal.New(refusal.Conflict, "Plan %q is a default plan: it can be changed, but not removed", row.Name)
+		return nil, apierror.New(apierror.Conflict, "Plan %q is a default plan: it can be changed, but not removed", row.Name)
 	case row.Tenants > 0:
-		return nil, refusal.New(refusal.Conflict, "Plan %q still has tenants (%d): give them another plan first", row.Name, row.Tenants)
+		return nil, apierror.New(apierror.Conflict, "Plan %q still has tenants (%d): give them another plan first", row.Name, row.Tenants)
 	case len(overview.MissingCells) > 0:
-		return nil, refusal.New(refusal.NotReady, "Cell %s does not answer, and may have tenants on plan %q", overview.MissingCells[0], row.Name)
+		return nil, apierror.New(apierror.NotReady, "Cell %s does not answer, and may have tenants on plan %q", overview.MissingCells[0], row.Name)
 	}
 	return slices.Delete(plans, at, at+1), nil
 }

@@ -6,8 +6,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/recent"
-	"github.com/hivellm/nexus/api/refusal"
 )
 
 const cursorFormat = "%s %d %g %d"
@@ -36,9 +36,9 @@ func parseCursor(text string, o order, now time.Time) (cursor, error) {
 	}
 	switch end := time.UnixMilli(endMs); {
 	case err != nil || name != o.name || math.IsNaN(c.after.value):
-		return c, refusal.New(refusal.BadRequest, `"after" must be the "next" of a page with the same "sort"`)
+		return c, apierror.New(apierror.BadRequest, `"after" must be the "next" of a page with the same "sort"`)
 	case o.windowed && now.Sub(end).Abs() > recent.MaxAge:
-		return c, refusal.New(refusal.BadRequest, "The pages of a listing by %s must be read within %.0f seconds: start again, with a higher limit",
+		return c, apierror.New(apierror.BadRequest, "The pages of a listing by %s must be read within %.0f seconds: start again, with a higher limit",
 			o.name, recent.MaxAge.Seconds())
 	case o.windowed:
 		c.end = end

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/recent"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -134,7 +134,7 @@ func orderNamed(name string) (order, error) {
 		}
 		names = append(names, o.name)
 	}
-	return order{}, refusal.New(refusal.BadRequest, "Tenants cannot be sorted by %.40q: use %s", name, strings.Join(names, ", "))
+	return order{}, apierror.New(apierror.BadRequest, "Tenants cannot be sorted by %.40q: use %s", name, strings.Join(names, ", "))
 }
 
 // position is a tenant's place in an order.

@@ -9,8 +9,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/recent"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -64,7 +64,7 @@ func TestCursor_KeepsTheWindowOfTheFirstPageWhileItExists(t *testing.T) {
 		t.Errorf("an order without a window: got %v and %v, want the current window", got, err)
 	}
 	for what, text := range map[string]string{"expired": first.encode(requests), "of another order": first.encode(storage), "invented": "t3"} {
-		if _, err := parseCursor(text, requests, later); refusal.CodeOf(err) != refusal.BadRequest {
+		if _, err := parseCursor(text, requests, later); apierror.CodeOf(err) != apierror.BadRequest {
 			t.Errorf("a cursor that is %s: got %v, want BAD_REQUEST", what, err)
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
@@ -51,7 +51,7 @@ func (v *View) serveRecent(_ context.Context, _ string, request []byte) ([]byte,
 	return wire.Marshal(v.recent.Window(time.UnixMilli(endMs)))
 }
 
-// Page returns one page of a ranking. Errors are *refusal.Error.
+// Page returns one page of a ranking. Errors are *apierror.Error.
 func (v *View) Page(ctx context.Context, p tenancy.Principal, request types.TopRequest) (types.Top, error) {
 	registry, err := v.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
 	if err != nil {
@@ -59,7 +59,7 @@ func (v *View) Page(ctx context.Context, p tenancy.Principal, request types.TopR
 	}
 	limit := cmp.Or(request.Limit, defaultLimit)
 	if limit < 1 || limit > maxLimit {
-		return types.Top{}, refusal.New(refusal.BadRequest, `"limit" must be an integer from 1 to %d`, maxLimit)
+		return types.Top{}, apierror.New(apierror.BadRequest, `"limit" must be an integer from 1 to %d`, maxLimit)
 	}
 	o, err := orderNamed(request.Sort)
 	if err != nil {

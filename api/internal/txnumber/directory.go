@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft"
@@ -45,7 +45,7 @@ type Config struct {
 }
 
 // Directory finds transactions by their numbers, on any node. It is safe for concurrent use. The errors of its methods are
-// *refusal.Error.
+// *apierror.Error.
 type Directory struct {
 	leader *leader.Leader
 	gate   *admission.Gate
@@ -76,7 +76,7 @@ type request struct {
 type response struct {
 	Number      int32
 	Transaction Transaction
-	Err         *refusal.Error
+	Err         *apierror.Error
 }
 
 // Register returns a positive number for a transaction that the principal has begun.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -17,13 +17,13 @@ const maxAttempts = 8
 
 var (
 	errDropped = errors.New("the view was dropped")
-	errBusy    = refusal.New(refusal.Overloaded, "memory: the view of the data role was evicted or changed repeatedly before it could be read")
-	errNoRoom  = refusal.New(refusal.Overloaded, "memory: the view of the data role does not fit into this node's memory.budget beside the databases in use")
+	errBusy    = apierror.New(apierror.Overloaded, "memory: the view of the data role was evicted or changed repeatedly before it could be read")
+	errNoRoom  = apierror.New(apierror.Overloaded, "memory: the view of the data role does not fit into this node's memory.budget beside the databases in use")
 
-	errBeyondQuota = refusal.New(refusal.Overloaded, "memory: the views of the database's data roles that are being built would take more than the tenant's max_storage_bytes allows")
+	errBeyondQuota = apierror.New(apierror.Overloaded, "memory: the views of the database's data roles that are being built would take more than the tenant's max_storage_bytes allows")
 )
 
-// Pin is fsm.Machine.Pin for a caller. It also returns a *refusal.Error if the caller's role is missing or paused, or if there is no
+// Pin is fsm.Machine.Pin for a caller. It also returns a *apierror.Error if the caller's role is missing or paused, or if there is no
 // room for its view.
 func (c *Cache) Pin(ctx context.Context, p tenancy.Principal, database fsm.Database) (fsm.Pinned, error) {
 	if p.Restricted() {
@@ -102,9 +102,9 @@ func (c *Cache) viewFor(ctx context.Context, caller tenancy.Restriction, r reque
 func refuseRole(r request) error {
 	role := r.restriction.Role()
 	if !r.record.Exists() {
-		return refusal.New(refusal.FunctionNotAllowed, "The database %q has no role %q, which is the credential's data role", r.database, role)
+		return apierror.New(apierror.FunctionNotAllowed, "The database %q has no role %q, which is the credential's data role", r.database, role)
 	}
-	return refusal.New(refusal.FunctionNotAllowed, "The role %q is paused in the database %q, as it is after a restore or a replacement that has brought other rules. "+
+	return apierror.New(apierror.FunctionNotAllowed, "The role %q is paused in the database %q, as it is after a restore or a replacement that has brought other rules. "+
 		"A key with schema.write can check them, and resume it with CALL %s('%s')", role, r.database, cypher.ResumeRoleProcedure, role)
 }
 

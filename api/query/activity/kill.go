@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
@@ -32,7 +32,7 @@ var (
 	byOwnKey   = killReason{"api.terminate", running.ErrTerminated}
 )
 
-// Kill cancels a query on any node. The query stops at its next checkpoint. Errors are *refusal.Error.
+// Kill cancels a query on any node. The query stops at its next checkpoint. Errors are *apierror.Error.
 func (m *Monitor) Kill(ctx context.Context, p tenancy.Principal, id string) error {
 	if err := m.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
 		return err
@@ -41,7 +41,7 @@ func (m *Monitor) Kill(ctx context.Context, p tenancy.Principal, id string) erro
 }
 
 func (m *Monitor) kill(ctx context.Context, id string, by killReason) error {
-	unknown := refusal.New(refusal.NotFound, "There is no running query %q", id)
+	unknown := apierror.New(apierror.NotFound, "There is no running query %q", id)
 	node, digits, ok := strings.Cut(id, ".")
 	number, err := strconv.ParseUint(digits, 10, 64)
 	if !ok || err != nil {
@@ -69,7 +69,7 @@ func (m *Monitor) kill(ctx context.Context, id string, by killReason) error {
 	}
 	switch {
 	case err != nil:
-		return refusal.New(refusal.NotReady, "The node that runs the query did not reply: the query may or may not have been killed")
+		return apierror.New(apierror.NotReady, "The node that runs the query did not reply: the query may or may not have been killed")
 	case !found:
 		return unknown
 	}
@@ -143,7 +143,7 @@ func (m *Monitor) terminateRemote(ctx context.Context, p tenancy.Principal, ids 
 		}
 	}
 	if len(missing) > 0 && len(ended) < len(ids) {
-		return nil, refusal.New(refusal.NotReady, "%d of %d queries on other nodes were terminated; the rest may be running on nodes that did not reply", len(ended), len(ids))
+		return nil, apierror.New(apierror.NotReady, "%d of %d queries on other nodes were terminated; the rest may be running on nodes that did not reply", len(ended), len(ids))
 	}
 	return ended, nil
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -59,7 +59,7 @@ func (l *queryList) all() []RunningQuery {
 }
 
 // List lists the queries in progress on all nodes, by node and age. missing names the nodes that did not reply.
-// Errors are *refusal.Error.
+// Errors are *apierror.Error.
 func (m *Monitor) List(ctx context.Context, p tenancy.Principal) (list []RunningQuery, missing []string, err error) {
 	if err := m.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
 		return nil, nil, err
@@ -74,7 +74,7 @@ func (m *Monitor) List(ctx context.Context, p tenancy.Principal) (list []Running
 	return list, missing, nil
 }
 
-// Get returns the query in progress that has the given id. Errors are *refusal.Error.
+// Get returns the query in progress that has the given id. Errors are *apierror.Error.
 func (m *Monitor) Get(ctx context.Context, p tenancy.Principal, id string) (RunningQuery, error) {
 	list, missing, err := m.List(ctx, p)
 	if err != nil {
@@ -83,9 +83,9 @@ func (m *Monitor) Get(ctx context.Context, p tenancy.Principal, id string) (Runn
 	i := slices.IndexFunc(list, func(q RunningQuery) bool { return q.ID == id })
 	if i < 0 {
 		if len(missing) > 0 {
-			return RunningQuery{}, refusal.New(refusal.NotFound, "There is no running query %q, but these nodes did not reply: %s", id, strings.Join(missing, ", "))
+			return RunningQuery{}, apierror.New(apierror.NotFound, "There is no running query %q, but these nodes did not reply: %s", id, strings.Join(missing, ", "))
 		}
-		return RunningQuery{}, refusal.New(refusal.NotFound, "There is no running query %q", id)
+		return RunningQuery{}, apierror.New(apierror.NotFound, "There is no running query %q", id)
 	}
 	return list[i], nil
 }

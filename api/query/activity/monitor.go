@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -25,7 +25,7 @@ type Config struct {
 	Running *running.Table
 	// Txs holds the transactions of the term that this node leads.
 	Txs       *tx.Table
-	Explainer *refusal.Explainer
+	Explainer *apierror.Explainer
 	// Secret is the cluster's secret, from which the key of the fingerprints is derived.
 	Secret []byte
 }
@@ -37,7 +37,7 @@ type Monitor struct {
 	gate           *admission.Gate
 	running        *running.Table
 	txs            *tx.Table
-	explainer      *refusal.Explainer
+	explainer      *apierror.Explainer
 	fingerprintKey []byte
 	statistics     *Statistics
 }

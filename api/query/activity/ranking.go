@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/querystats"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
@@ -60,13 +60,13 @@ func (r *rankedShape) add(other *rankedShape) {
 	r.Tenants, r.ProcessorUs = append(r.Tenants, other.Tenants...), append(r.ProcessorUs, other.ProcessorUs...)
 }
 
-// Rank returns the shapes of all tenants that have taken the most processor time. It loads no tenant. Errors are *refusal.Error.
+// Rank returns the shapes of all tenants that have taken the most processor time. It loads no tenant. Errors are *apierror.Error.
 func (s *Statistics) Rank(ctx context.Context, p tenancy.Principal, limit int) (types.TopQueries, error) {
 	if err := s.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
 		return types.TopQueries{}, err
 	}
 	if limit = cmp.Or(limit, defaultRanked); limit < 1 || limit > maxRanked {
-		return types.TopQueries{}, refusal.New(refusal.BadRequest, `"limit" must be an integer from 1 to %d`, maxRanked)
+		return types.TopQueries{}, apierror.New(apierror.BadRequest, `"limit" must be an integer from 1 to %d`, maxRanked)
 	}
 	answers, missing, err := gather(ctx, s.node, methodRanking, statisticsRequest{KeyID: p.KeyID(), AuthVersion: p.AuthVersion()}, s.localRanking)
 	if err != nil {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"io"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/changes"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/fsm"
@@ -14,7 +14,7 @@ import (
 )
 
 // Export writes a database to out with the consistency of a strong read, and returns the number of items written. It is scheduled
-// and listed like a query, but has no time or row limit. Errors are *refusal.Error.
+// and listed like a query, but has no time or row limit. Errors are *apierror.Error.
 func (x *Transfers) Export(ctx context.Context, t Transfer, what export.Export, out io.Writer) (uint64, error) {
 	items, err := x.export(ctx, t, what, out)
 	if err != nil {
@@ -54,7 +54,7 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 	}
 	client := &yieldingWriter{out: out, query: q}
 	items, err := what.Write(ctx, client, pinned.Graph, func(memoryBytes int64) error { return q.Pace(0, memoryBytes) })
-	if err == nil || refusal.CodeOf(err) == refusal.QueryLimitExceeded {
+	if err == nil || apierror.CodeOf(err) == apierror.QueryLimitExceeded {
 		x.gate.CountWork(p, items, 0)
 	}
 	return items, err

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/transfer/record"
@@ -31,7 +31,7 @@ type Ingestion struct {
 	Load *running.Load
 }
 
-// Ingest imports files, and charges one write. Errors are *refusal.Error. Once a step has been written, the error says so and
+// Ingest imports files, and charges one write. Errors are *apierror.Error. Once a step has been written, the error says so and
 // is not retryable (R10). The report of a dry run has its Tables also with an error.
 func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (transfer.Report, error) {
 	end, ok := x.running.Batched().Begin(t.Principal.Tenant())
@@ -43,7 +43,7 @@ func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (trans
 	if err == nil {
 		return report, nil
 	}
-	if stopped := in.Load.Stopped(); stopped != nil && !errors.As(err, new(*refusal.Error)) {
+	if stopped := in.Load.Stopped(); stopped != nil && !errors.As(err, new(*apierror.Error)) {
 		err = x.explainer.Explain(stopped)
 	}
 	refused := x.explainIngestion(ctx, err)
@@ -63,13 +63,13 @@ func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (trans
 
 // explainIngestion converts an error for the client. Any error that does not come from the node or the database is attributed
 // to the files.
-func (x *Transfers) explainIngestion(ctx context.Context, err error) *refusal.Error {
-	if errors.As(err, new(*refusal.Error)) || errors.Is(err, running.ErrMemory) || ctx.Err() != nil {
+func (x *Transfers) explainIngestion(ctx context.Context, err error) *apierror.Error {
+	if errors.As(err, new(*apierror.Error)) || errors.Is(err, running.ErrMemory) || ctx.Err() != nil {
 		return x.explainer.Explain(err)
 	}
-	refused := refusal.New(refusal.BadRequest, "%v", err)
+	refused := apierror.New(apierror.BadRequest, "%v", err)
 	if fault := (*record.Fault)(nil); errors.As(err, &fault) {
-		refused.Position = &refusal.Position{Line: fault.Line, Column: fault.Column}
+		refused.Position = &apierror.Position{Line: fault.Line, Column: fault.Column}
 	}
 	if strings.Contains(refused.Detail, "--") {
 		refused.Hint = "over HTTP, options are query parameters: --header-line 3 is header_line=3"

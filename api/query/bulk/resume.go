@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -66,8 +66,8 @@ func (x *Transfers) checkResumable(ctx context.Context, t Transfer, r *statement
 	if loss == "" || found.err != nil {
 		return found.err
 	}
-	return &refusal.Error{
-		Code: refusal.BadRequest, Detail: "The import cannot be resumed: " + loss,
+	return &apierror.Error{
+		Code: apierror.BadRequest, Detail: "The import cannot be resumed: " + loss,
 		Hint: "remove what is left of it unless it merges, and start over: with --restart, or over HTTP under a new Idempotency-Key",
 	}
 }

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/fsm"
@@ -129,8 +129,8 @@ func (w *StepWriter) latestMs() int64 {
 	return max(w.machine.Time().SettledMs, w.machine.LogTimeMs(), leader.NowMs())
 }
 
-var errImportRestored = &refusal.Error{
-	Code: refusal.BadRequest, Detail: "The database was replaced or restored since this import began",
+var errImportRestored = &apierror.Error{
+	Code: apierror.BadRequest, Detail: "The database was replaced or restored since this import began",
 	Hint: "check what the database holds, then import again with --restart or under a new Idempotency-Key",
 }
 

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -31,7 +31,7 @@ type Config struct {
 	Running   *running.Table
 	Activity  *activity.Monitor
 	Preparer  *statement.Preparer
-	Explainer *refusal.Explainer
+	Explainer *apierror.Explainer
 	// Query runs an auto-commit query. An import uses it to inspect the target database.
 	Query func(context.Context, statement.Request, statement.Sink) (statement.Summary, error)
 	// Write executes a prepared write on the leader, forwarding it if necessary.
@@ -45,7 +45,7 @@ type Transfers struct {
 	running   *running.Table
 	activity  *activity.Monitor
 	preparer  *statement.Preparer
-	explainer *refusal.Explainer
+	explainer *apierror.Explainer
 	query     func(context.Context, statement.Request, statement.Sink) (statement.Summary, error)
 	write     func(context.Context, *statement.Run, statement.Sink) (statement.Summary, error)
 }

@@ -10,15 +10,15 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/staging"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 // Uploads iterates over the files that a client sends with its statement. Each call returns the next file and the URL by which
-// the statement refers to it, or io.EOF after the last one. All other errors, including those of content, are *refusal.Error.
+// the statement refers to it, or io.EOF after the last one. All other errors, including those of content, are *apierror.Error.
 type Uploads func() (url string, content io.Reader, err error)
 
 const (
@@ -50,8 +50,8 @@ type Files struct {
 }
 
 // errFetchBesideLocal leaves the URL out, since it may hold the content of a file.
-var errFetchBesideLocal = &refusal.Error{
-	Code: refusal.QuerySemantic, Hint: "send the other files too, or load them in a statement of their own",
+var errFetchBesideLocal = &apierror.Error{
+	Code: apierror.QuerySemantic, Hint: "send the other files too, or load them in a statement of their own",
 	Detail: "The node fetches no URL for a statement that comes with a local file, since the URL could send the file's content away",
 }
 
@@ -95,7 +95,7 @@ func (f *Files) Receive(ctx context.Context, uploads Uploads) error {
 			return err
 		}
 		if _, twice := f.lookup(url); twice {
-			return refusal.New(refusal.BadRequest, "Two files were sent for the same URL")
+			return apierror.New(apierror.BadRequest, "Two files were sent for the same URL")
 		}
 		scheme, _, _ := strings.Cut(url, ":")
 		f.hasLocal = f.hasLocal || strings.EqualFold(scheme, "file")
@@ -151,7 +151,7 @@ func (f *Files) stageFrom(ctx context.Context, url string, fill func(context.Con
 	case len(url) > staging.MaxURLBytes:
 		return stagedFile{err: staging.Failure(url, fmt.Sprintf("the URL has more than %d bytes", staging.MaxURLBytes), "")}
 	case len(f.known) >= cypher.MaxFiles: // it changes only while staging is held
-		return stagedFile{err: refusal.New(refusal.QueryLimitExceeded, "A statement can load at most %d files", cypher.MaxFiles)}
+		return stagedFile{err: apierror.New(apierror.QueryLimitExceeded, "A statement can load at most %d files", cypher.MaxFiles)}
 	}
 	file.text, file.err = f.copy(ctx, url, fill)
 	if file.err == nil || IsFileError(file.err) {
@@ -163,7 +163,7 @@ func (f *Files) stageFrom(ctx context.Context, url string, fill func(context.Con
 }
 
 // IsFileError reports whether err concerns a single file, such as a missing one, and not the statement as a whole.
-func IsFileError(err error) bool { return refusal.CodeOf(err) == refusal.QuerySemantic }
+func IsFileError(err error) bool { return apierror.CodeOf(err) == apierror.QuerySemantic }
 
 // copy writes the local copy of a file. The origin charges the tenant for the bytes even if copying fails.
 func (f *Files) copy(parent context.Context, url string, fill func(context.Context, io.Writer) error) (*io.SectionReader, error) {
@@ -192,7 +192,7 @@ func (f *Files) withStagingTimeout(parent context.Context) (context.Context, fun
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(parent))
 	stop := context.AfterFunc(parent, func() { cancel(context.Cause(parent)) })
 	timer := time.AfterFunc(most-f.waited, func() {
-		cancel(refusal.New(refusal.QueryLimitExceeded, "The files of the statement did not arrive within %v (load_csv.timeout)", most))
+		cancel(apierror.New(apierror.QueryLimitExceeded, "The files of the statement did not arrive within %v (load_csv.timeout)", most))
 	})
 	return ctx, func() {
 		f.waited += time.Since(began)

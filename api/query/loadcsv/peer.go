@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/staging"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -36,7 +36,7 @@ func (f *Files) pull(ctx context.Context, url string, w io.Writer) error {
 	case errors.As(err, new(*forward.Failure)):
 		return relay.RemoteError(err)
 	}
-	return refusal.New(refusal.NotReady, "The statement's files could not be fetched from the node that received them").Because(err)
+	return apierror.New(apierror.NotReady, "The statement's files could not be fetched from the node that received them").Because(err)
 }
 
 // chunkSink writes the rows of a response, which are the chunks of a file, to out.

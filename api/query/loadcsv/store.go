@@ -5,8 +5,8 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/staging"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -18,7 +18,7 @@ type Config struct {
 	Node      *raft.Node
 	Gate      *admission.Gate
 	Running   *running.Table
-	Explainer *refusal.Explainer
+	Explainer *apierror.Explainer
 }
 
 // Store stages the files of all statements on this node. It is safe for concurrent use.
@@ -26,7 +26,7 @@ type Store struct {
 	node      *raft.Node
 	gate      *admission.Gate
 	running   *running.Table
-	explainer *refusal.Explainer
+	explainer *apierror.Explainer
 	staging   *staging.Store
 	offered   sync.Map // Origin.Token → *Files, for the statements whose origin is this node
 }
@@ -49,7 +49,7 @@ func (s *Store) checkDisk(heldBytes int64) error {
 		return s.node.CheckDisks()
 	}
 	if uint64(heldBytes) > s.node.DiskRoomBytes() {
-		return refusal.New(refusal.Overloaded, "files: the files of your statements with LOAD CSV may take half of the room that this node's disk has left")
+		return apierror.New(apierror.Overloaded, "files: the files of your statements with LOAD CSV may take half of the room that this node's disk has left")
 	}
 	return nil
 }

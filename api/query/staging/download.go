@@ -13,7 +13,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 const (
@@ -33,7 +33,7 @@ func (s *Store) download(ctx context.Context, u *url.URL) (io.ReadCloser, error)
 	request.Header.Set("User-Agent", "nexus-load-csv")
 	jar, _ := cookiejar.New(nil) // never fails. Some hosts redirect to a URL that expects their cookie
 	response, err := (&http.Client{Transport: guard{s, u}, Jar: jar, CheckRedirect: checkRedirect}).Do(request)
-	if refused, ok := errors.AsType[*refusal.Error](err); ok {
+	if refused, ok := errors.AsType[*apierror.Error](err); ok {
 		return nil, refused
 	}
 	switch {

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/input"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -29,7 +29,7 @@ type Set struct {
 // NewSet returns an empty set. The caller must close it.
 func (s *Store) NewSet(tenant tenancy.ID) *Set { return &Set{store: s, tenant: tenant} }
 
-// Append keeps what fill writes. Errors are those of fill, to which the writer returns a *refusal.Error if there is no room.
+// Append keeps what fill writes. Errors are those of fill, to which the writer returns a *apierror.Error if there is no room.
 func (s *Set) Append(fill func(io.Writer) error) (*io.SectionReader, error) {
 	start := s.Bytes()
 	if err := fill((*appender)(s)); err != nil {
@@ -120,7 +120,7 @@ func diskError(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, syscall.ENOSPC):
-		return refusal.New(refusal.Overloaded, "disk: this node has no room for the files of LOAD CSV")
+		return apierror.New(apierror.Overloaded, "disk: this node has no room for the files of LOAD CSV")
 	}
 	return fmt.Errorf("copy a file for LOAD CSV: %w", err)
 }

@@ -19,7 +19,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -46,7 +46,7 @@ func newStore(t *testing.T, settings Settings) *Store {
 func fetch(t *testing.T, s *Store, address string) string {
 	var text bytes.Buffer
 	if err := s.Fetch(t.Context(), ann, address, &text); err != nil {
-		return fmt.Sprint(err, "; ", err.(*refusal.Error).Hint)
+		return fmt.Sprint(err, "; ", err.(*apierror.Error).Hint)
 	}
 	return text.String()
 }

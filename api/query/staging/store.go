@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/tenancy"
@@ -84,7 +84,7 @@ func NewStore(settings Settings, checkDisk CheckDisk) (*Store, error) {
 // Timeout returns how long a statement may wait for its files.
 func (s *Store) Timeout() time.Duration { return s.settings.Timeout }
 
-// Fetch writes the file at a URL to w. Errors are *refusal.Error, those of w, or the cause of ctx.
+// Fetch writes the file at a URL to w. Errors are *apierror.Error, those of w, or the cause of ctx.
 func (s *Store) Fetch(ctx context.Context, tenant tenancy.ID, address string, w io.Writer) error {
 	u, err := url.Parse(address)
 	var body io.ReadCloser
@@ -128,17 +128,17 @@ func Copy(ctx context.Context, w io.Writer, r io.Reader, broken func(error) erro
 }
 
 // Failure returns the error for a file that cannot be loaded. It shows the URL without its credentials and its query.
-func Failure(address, reason, hint string) *refusal.Error {
+func Failure(address, reason, hint string) *apierror.Error {
 	if u, err := url.Parse(address); err == nil {
 		u.User, u.RawQuery, u.Fragment = nil, "", ""
 		address = u.String()
 	} else {
 		address, _, _ = strings.Cut(address[strings.LastIndex(address, "@")+1:], "?")
 	}
-	return &refusal.Error{
-		Code: refusal.QuerySemantic, Detail: fmt.Sprintf("LOAD CSV cannot load %.200q: %s", address, reason), Hint: hint,
-		Cypher: &refusal.CypherError{Type: cypher.SemanticError, Phase: cypher.PhaseRuntime, Detail: "ExternalResourceFailed"},
-		More:   refusal.More{Condition: ast.NewCondition(ast.ConditionFileFailed)},
+	return &apierror.Error{
+		Code: apierror.QuerySemantic, Detail: fmt.Sprintf("LOAD CSV cannot load %.200q: %s", address, reason), Hint: hint,
+		Cypher: &apierror.CypherError{Type: cypher.SemanticError, Phase: cypher.PhaseRuntime, Detail: "ExternalResourceFailed"},
+		More:   apierror.More{Condition: ast.NewCondition(ast.ConditionFileFailed)},
 	}
 }
 
@@ -146,8 +146,8 @@ func Failure(address, reason, hint string) *refusal.Error {
 func (s *Store) reserve(tenant tenancy.ID, own, more int64) error {
 	most := s.settings.MaxBytes
 	if own+more > most {
-		return &refusal.Error{
-			Code: refusal.PayloadTooLarge, Detail: fmt.Sprintf("The files of the statement have more than %d bytes, packed and unpacked", most),
+		return &apierror.Error{
+			Code: apierror.PayloadTooLarge, Detail: fmt.Sprintf("The files of the statement have more than %d bytes, packed and unpacked", most),
 			Hint: "split the file, or ask the operator to raise load_csv.max_bytes",
 		}
 	}
@@ -157,7 +157,7 @@ func (s *Store) reserve(tenant tenancy.ID, own, more int64) error {
 		return err
 	}
 	if s.held[tenant]+more > most || s.total+more > nodeShares*most {
-		return refusal.New(refusal.Overloaded, "files: other statements with LOAD CSV use the room that this node has for their files")
+		return apierror.New(apierror.Overloaded, "files: other statements with LOAD CSV use the room that this node has for their files")
 	}
 	s.held[tenant] += more
 	s.total += more

@@ -2,8 +2,8 @@ package statement
 
 import (
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -33,7 +33,7 @@ func (pr *Preparer) checkPlan(request Request, query *cypher.Query) error {
 		return err
 	}
 	if request.ReadOnly && query.Writes() {
-		return refusal.ReadOnly("Only read-only queries are allowed here, but this query would change the %s", changedBy[kind])
+		return apierror.ReadOnly("Only read-only queries are allowed here, but this query would change the %s", changedBy[kind])
 	}
 	if kind == cypher.KindSchemaWrite && query.Writes() && !definesOwnSchema(request.Function) && pr.machine.Features().CheckRoles() == nil {
 		return pr.gate.Check(request.Principal, tenancy.FunctionSchemaWrite)
@@ -67,7 +67,7 @@ func (pr *Preparer) CheckAnyQuery(p tenancy.Principal) error {
 // checkFormat rejects a row format of a later release.
 func (pr *Preparer) checkFormat(format answer.Format) error {
 	if !format.Known() {
-		return refusal.New(refusal.BadRequest, "This node does not support row format %d", format)
+		return apierror.New(apierror.BadRequest, "This node does not support row format %d", format)
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func (pr *Preparer) checkDatabaseID(r *Run) error {
 	case r.Input.DatabaseID == "":
 		return nil
 	case r.System || r.Query.Kind() == cypher.KindDatabase:
-		return refusal.New(refusal.BadRequest, "database_id is for a query on a database's data or schema, not for the system database or a command on databases")
+		return apierror.New(apierror.BadRequest, "database_id is for a query on a database's data or schema, not for the system database or a command on databases")
 	}
 	return pr.machine.Features().CheckDatabaseIDs()
 }
@@ -88,13 +88,13 @@ func checkOptions(request Request, query *cypher.Query) error {
 	switch request.Consistency {
 	case "", Strong, AtBookmark, Local:
 	default:
-		return refusal.New(refusal.BadRequest, "consistency must be strong, bookmark or local, not %q", string(request.Consistency))
+		return apierror.New(apierror.BadRequest, "consistency must be strong, bookmark or local, not %q", string(request.Consistency))
 	}
 	switch {
 	case request.Consistency == Local && query.Writes():
-		return refusal.New(refusal.BadRequest, "A query that writes cannot have consistency local: writes always go through the leader")
+		return apierror.New(apierror.BadRequest, "A query that writes cannot have consistency local: writes always go through the leader")
 	case request.Consistency == AtBookmark && request.Bookmark == "":
-		return refusal.New(refusal.BadRequest, "consistency bookmark needs a bookmark")
+		return apierror.New(apierror.BadRequest, "consistency bookmark needs a bookmark")
 	case request.IdempotencyKey != "":
 		return idempotency.CheckKey(request.IdempotencyKey)
 	}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/loadcsv"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 )
@@ -14,7 +14,7 @@ import (
 func (pr *Preparer) AttachFiles(request *Input, query *cypher.Query) error {
 	switch {
 	case !query.LoadsFiles() && request.Uploads != nil:
-		return refusal.New(refusal.BadRequest, "Files were sent, but the query does not use LOAD CSV")
+		return apierror.New(apierror.BadRequest, "Files were sent, but the query does not use LOAD CSV")
 	case !query.LoadsFiles():
 		return nil
 	case request.Principal.Restricted(): // the tenant's files may hold what the role hides
@@ -32,7 +32,7 @@ func (r *Run) StageFiles(ctx context.Context, inTransaction bool) error {
 		return nil
 	}
 	ahead, options := loadcsv.Source{Files: files}, r.Options
-	ownClock := r.limit != nil && r.limit.Name == refusal.LimitQueryMs && (inTransaction || !r.Input.Forwarded)
+	ownClock := r.limit != nil && r.limit.Name == apierror.LimitQueryMs && (inTransaction || !r.Input.Forwarded)
 	if ownClock {
 		ahead.Pause = r.Running.Pause
 	}

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -30,23 +30,23 @@ func (r *Run) setLimits(limits tenancy.Limits) running.TimeLimit {
 		},
 		WarnOfUnknownNames: r.Input.expectsNeo4j(),
 	}
-	timeout, name := r.Input.Timeout, refusal.LimitTimeout
+	timeout, name := r.Input.Timeout, apierror.LimitTimeout
 	copies, _ := r.Query.CopiesDatabase() // its size is bounded by the quotas, and it is paced
 	if most, limited := limits.QueryTime(); limited && !copies {
 		if r.Input.Forwarded && r.Input.Files != nil && r.Query.InTransactions() {
 			most = min(max(most, timeout), most+maxExtension) // the forwarding node extended the limit for the files
 		}
 		if timeout > most {
-			r.Notifications = append(r.Notifications, CappedNotification(refusal.LimitTimeout, limitValue(limits.MaxQueryMs)))
+			r.Notifications = append(r.Notifications, CappedNotification(apierror.LimitTimeout, limitValue(limits.MaxQueryMs)))
 		}
 		if timeout == 0 || timeout > most {
-			timeout, name = most, refusal.LimitQueryMs
+			timeout, name = most, apierror.LimitQueryMs
 		}
 	}
 	if timeout == 0 {
 		return running.TimeLimit{Patience: r.Input.Patience}
 	}
-	r.limit = &refusal.TimeLimitError{Name: name, Ms: uint64(timeout.Milliseconds())}
+	r.limit = &apierror.TimeLimitError{Name: name, Ms: uint64(timeout.Milliseconds())}
 	return running.TimeLimit{Ends: r.Started.Add(timeout), Cause: r.limit, Patience: r.Input.Patience}
 }
 
@@ -76,9 +76,9 @@ func checkZeroLimits(limits tenancy.Limits) error {
 	for _, l := range []struct {
 		name  string
 		limit tenancy.Limit
-	}{{refusal.LimitRows, limits.MaxResultRows}, {refusal.LimitMemory, limits.MaxQueryMemoryBytes}, {refusal.LimitQueryMs, limits.MaxQueryMs}} {
+	}{{apierror.LimitRows, limits.MaxResultRows}, {apierror.LimitMemory, limits.MaxQueryMemoryBytes}, {apierror.LimitQueryMs, limits.MaxQueryMs}} {
 		if n, limited := l.limit.Number(); limited && n == 0 {
-			refused := refusal.New(refusal.QueryLimitExceeded, "The tenant's limit %s is 0, so no query can run", l.name)
+			refused := apierror.New(apierror.QueryLimitExceeded, "The tenant's limit %s is 0, so no query can run", l.name)
 			refused.Quota = l.name
 			return refused
 		}

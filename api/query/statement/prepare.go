@@ -10,12 +10,12 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/internal/projection"
 	"github.com/hivellm/nexus/api/query/loadcsv"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -141,7 +141,7 @@ func (pr *Preparer) route(request Request, query *cypher.Query) (database string
 		return "", err
 	}
 	if binding := request.Principal.Binding(); request.DatabaseIsFixed && binding.Resolve(database) != binding.Resolve(request.Database) {
-		return "", refusal.New(refusal.BadRequest, "The request names the database %.64q, and USE names %.64q: remove one of them", request.Database, database)
+		return "", apierror.New(apierror.BadRequest, "The request names the database %.64q, and USE names %.64q: remove one of them", request.Database, database)
 	}
 	NoteDatabase(&request, database)
 	return database, pr.checkPlan(request, query)
@@ -161,16 +161,16 @@ func (pr *Preparer) PrepareImported(step *Run, text string, parameters *value.Ma
 	}
 	switch database = principal.Binding().Resolve(database); {
 	case query.Kind() == cypher.KindDatabase:
-		return nil, refusal.New(refusal.BadRequest, "CREATE DATABASE, ALTER DATABASE and DROP DATABASE cannot run in a step of an import")
+		return nil, apierror.New(apierror.BadRequest, "CREATE DATABASE, ALTER DATABASE and DROP DATABASE cannot run in a step of an import")
 	case query.InTransactions():
-		return nil, refusal.New(refusal.BadRequest, "A statement with CALL { … } IN TRANSACTIONS cannot be imported")
+		return nil, apierror.New(apierror.BadRequest, "A statement with CALL { … } IN TRANSACTIONS cannot be imported")
 	case database == own:
 		return query, nil
 	}
 	if err := principal.Binding().CheckDatabase(database); err != nil {
 		return nil, err
 	}
-	return nil, refusal.New(refusal.BadRequest, "USE names the database %.64q, but this import writes to %q", database, own)
+	return nil, apierror.New(apierror.BadRequest, "USE names the database %.64q, but this import writes to %q", database, own)
 }
 
 // A step keeps up to maxImported statements of up to maxImportedBytes each.
@@ -223,7 +223,7 @@ func (pr *Preparer) FindDatabase(ctx context.Context, request Request) (fsm.Data
 	if err := pr.leader.CatchUp(ctx); errors.Is(err, leader.ErrNone) {
 		return fsm.Database{}, err
 	} else if err != nil {
-		return fsm.Database{}, refusal.New(refusal.Stale, "This node is behind the leader and cannot determine yet whether the database %q exists", request.Database)
+		return fsm.Database{}, apierror.New(apierror.Stale, "This node is behind the leader and cannot determine yet whether the database %q exists", request.Database)
 	}
 	return admission.FindDatabaseFor(pr.machine.Registry(), request.Principal, request.Database)
 }

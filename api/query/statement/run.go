@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/projection"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -40,7 +40,7 @@ type Run struct {
 	projections projection.Session
 	// registry is no newer than the one in which Database was looked up.
 	registry *fsm.Registry
-	limit    *refusal.TimeLimitError // nil if the time is unlimited
+	limit    *apierror.TimeLimitError // nil if the time is unlimited
 	// delivers says that the request's Load refers to the run.
 	delivers bool
 	// imported has recent statements of an import step, by their text.
@@ -76,8 +76,8 @@ func (r *Run) ResolveAgain() error {
 		return err
 	}
 	if expected := r.Input.DatabaseID; expected != "" && expected != r.DatabaseID() {
-		return &refusal.Error{
-			Code: refusal.Conflict, Hint: "read the data again",
+		return &apierror.Error{
+			Code: apierror.Conflict, Hint: "read the data again",
 			Detail: fmt.Sprintf("The database %q does not have the id %.32q: it was replaced, restored, or dropped and created again. Nothing was changed", r.Database.Name, expected),
 		}
 	}
@@ -163,18 +163,18 @@ func (r *Run) Pace(memoryBytes int64) error {
 // such as the time limit or a kill. An error that reports an unknown outcome or committed batches is never replaced.
 func (r *Run) EndCause(ctx context.Context, err error) error {
 	err = r.endCause(ctx, err)
-	if errors.Is(err, fsm.ErrDatabaseUnknown) && !errors.As(err, new(*refusal.Error)) { // the same answer as if this node had known of the drop when the request began
-		return refusal.NoDatabase(r.Database.Name)
+	if errors.Is(err, fsm.ErrDatabaseUnknown) && !errors.As(err, new(*apierror.Error)) { // the same answer as if this node had known of the drop when the request began
+		return apierror.NoDatabase(r.Database.Name)
 	}
 	return err
 }
 
 func (r *Run) endCause(ctx context.Context, err error) error {
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if errors.As(err, &refused) && refused.More.Batches > 0 {
 		return err
 	}
-	if refused != nil && refused.Code == refusal.QueryLimitExceeded && refused.Quota == refusal.LimitTimeout && r.limit != nil {
+	if refused != nil && refused.Code == apierror.QueryLimitExceeded && refused.Quota == apierror.LimitTimeout && r.limit != nil {
 		if refused.WaitedForLock() {
 			return &lock.StoppedError{Cause: r.limit}
 		}
@@ -193,7 +193,7 @@ func (r *Run) endCause(ctx context.Context, err error) error {
 // cancelledByNode reports whether the node cancelled a query, as for a kill or a dropped database. That interrupts the search
 // for a leader, and does not mean that there is none.
 func cancelledByNode(cause error) bool {
-	return !interrupted(cause) && !errors.As(cause, new(*refusal.TimeLimitError))
+	return !interrupted(cause) && !errors.As(cause, new(*apierror.TimeLimitError))
 }
 
 // interrupted reports whether an error only says that a context ended.

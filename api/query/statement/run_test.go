@@ -6,18 +6,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )
 
 func TestEndCause_OnTheWayToTheLeader(t *testing.T) {
-	dropped := refusal.New(refusal.NotFound, "The database was dropped")
+	dropped := apierror.New(apierror.NotFound, "The database was dropped")
 	for name, c := range map[string]struct{ cause, err, want error }{
 		"dropped before a leader took it": {dropped, leader.ErrNone, dropped},
 		"dropped after a leader took it":  {dropped, leader.ErrUnknownOutcome, leader.ErrUnknownOutcome},
-		"no leader within its time limit": {&refusal.TimeLimitError{}, leader.ErrNone, leader.ErrNone},
+		"no leader within its time limit": {&apierror.TimeLimitError{}, leader.ErrNone, leader.ErrNone},
 		"no leader before the deadline":   {context.DeadlineExceeded, leader.ErrNone, leader.ErrNone},
 	} {
 		ctx, end := context.WithCancelCause(t.Context())
@@ -35,9 +35,9 @@ func TestSetLimits_CapsTheTimeout(t *testing.T) {
 		limit         string
 		notifications int
 	}{
-		{0, time.Second, refusal.LimitQueryMs, 0},
-		{time.Millisecond, time.Millisecond, refusal.LimitTimeout, 0},
-		{time.Minute, time.Second, refusal.LimitQueryMs, 1},
+		{0, time.Second, apierror.LimitQueryMs, 0},
+		{time.Millisecond, time.Millisecond, apierror.LimitTimeout, 0},
+		{time.Minute, time.Second, apierror.LimitQueryMs, 1},
 	} {
 		query, err := cypher.Prepare("RETURN 1")
 		if err != nil {

@@ -2,7 +2,7 @@ package statement
 
 import (
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -11,9 +11,9 @@ import (
 const systemDatabase = admission.SystemDatabase
 
 // ErrSystemWrite rejects a write to the system database.
-var ErrSystemWrite = refusal.New(refusal.BadRequest, "The database %q holds no data and cannot be written: choose another database", systemDatabase)
+var ErrSystemWrite = apierror.New(apierror.BadRequest, "The database %q holds no data and cannot be written: choose another database", systemDatabase)
 
-var errSystemChanges = refusal.New(refusal.BadRequest, "The database %q holds no data and has no changes: choose another database", systemDatabase)
+var errSystemChanges = apierror.New(apierror.BadRequest, "The database %q holds no data and has no changes: choose another database", systemDatabase)
 
 // IsSystem reports whether name refers to the system database. err is the result of looking name up among the tenant's own.
 func IsSystem(name string, err error) bool {

@@ -9,11 +9,11 @@ import (
 	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/graph/phase"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/api/wire"
@@ -30,7 +30,7 @@ type client struct {
 	outcomes *resolver
 }
 
-// send forwards a step to a node. leader.ErrNotTaken means that the step certainly did not start there, and a *refusal.Error is
+// send forwards a step to a node. leader.ErrNotTaken means that the step certainly did not start there, and a *apierror.Error is
 // that node's response. After any other error the outcome is unknown. load accounts for the rows, and may be nil.
 func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Principal, sink statement.Sink, load *running.Load) (stepResponse, error) {
 	ctx, onLeader := phase.Enter(ctx, phase.Leader)
@@ -72,15 +72,15 @@ func (c *client) sendInTerm(ctx context.Context, node string, term uint64, step 
 func (c *client) begin(ctx context.Context, node string, term uint64, p tenancy.Principal, spec TxSpec) (TxInfo, error) {
 	response, err := c.sendInTerm(ctx, node, term, TxHop{Step: StepBegin, Term: term, Spec: spec, More: TxHopMore{Locks: spec.Locks, Current: spec.Current}}, p, noRows{}, nil)
 	response.Info.Locks = response.More.Locks
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if err == nil || errors.As(err, &refused) || errors.Is(err, leader.ErrNotTaken) || ctx.Err() != nil {
 		return response.Info, err
 	}
-	return TxInfo{}, refusal.New(refusal.NoLeader, "The leader's response was lost: begin again. If the leader did begin a transaction, it will expire").Because(err)
+	return TxInfo{}, apierror.New(apierror.NoLeader, "The leader's response was lost: begin again. If the leader did begin a transaction, it will expire").Because(err)
 }
 
 // errStatementLost ends a held transaction. Only its connection could commit it, so it is certain that nothing is applied.
-var errStatementLost = refusal.New(refusal.Conflict, "The leader's response to a statement was lost, and the transaction was rolled back. Nothing was applied: begin again")
+var errStatementLost = apierror.New(apierror.Conflict, "The leader's response to a statement was lost, and the transaction was rolled back. Nothing was applied: begin again")
 
 // execute runs a statement on the node where its transaction lives. If the response is lost, the statement may have become part
 // of the transaction, so it is not sent again.
@@ -94,7 +94,7 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 	if response.More.Database != "" {
 		statement.NoteDatabase(&request.Request, response.More.Database)
 	}
-	var refused *refusal.Error
+	var refused *apierror.Error
 	switch {
 	case err == nil, errors.As(err, &refused), errors.As(err, new(*statement.EnoughError)):
 		return response.Summary, err
@@ -105,7 +105,7 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 	case writes && id.Held:
 		return statement.Summary{}, errStatementLost
 	case writes:
-		return statement.Summary{}, refusal.New(refusal.UnknownOutcome, "The statement's response was lost, and the statement may or may not be part of the transaction: roll back and begin again")
+		return statement.Summary{}, apierror.New(apierror.UnknownOutcome, "The statement's response was lost, and the statement may or may not be part of the transaction: roll back and begin again")
 	}
 	return statement.Summary{}, leader.ErrNotTaken
 }
@@ -113,7 +113,7 @@ func (c *client) execute(ctx context.Context, id tx.ID, request statement.Input,
 // rollback rolls a transaction back on the node where it lives. It is idempotent.
 func (c *client) rollback(ctx context.Context, p tenancy.Principal, id tx.ID) error {
 	_, err := c.sendInTerm(ctx, id.Node, id.Term, TxHop{Step: StepRollback, ID: id.Text}, p, noRows{}, nil)
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if err == nil || errors.As(err, &refused) {
 		return err
 	}
@@ -127,7 +127,7 @@ func (c *client) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arri
 	defer watch.Cancel() // cancelling twice is harmless
 	for again := leader.NewAttempts(ctx); ; {
 		response, err := c.sendCommit(ctx, p, id, arrivedMs, watch)
-		var refused *refusal.Error
+		var refused *apierror.Error
 		switch {
 		case err == nil, errors.As(err, &refused) && !(id.Held && relay.IsUnknownOutcome(err)):
 			return response.Commit, err
@@ -166,7 +166,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
 	guarded := &relay.GuardedSink{Sink: draining}
 	response, err := c.sendInTerm(ctx, node, term, step, first.request.Principal, guarded, first.request.Load)
-	var refused *refusal.Error
+	var refused *apierror.Error
 	if err != nil && draining.id != "" && !errors.As(err, &refused) {
 		if draining.enough != nil {
 			return stepResponse{Info: TxInfo{ID: draining.id}, Summary: statement.Summary{Rows: draining.enough.Rows, Bookmark: draining.bookmark}}, nil
@@ -180,7 +180,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	case err == nil, errors.As(err, &refused), ctx.Err() != nil, errors.Is(err, running.ErrMemory):
 		return response, err
 	case guarded.Started():
-		return stepResponse{}, refusal.New(refusal.NoLeader, "The leader's response was interrupted, and nothing was applied: begin again").Because(err)
+		return stepResponse{}, apierror.New(apierror.NoLeader, "The leader's response was interrupted, and nothing was applied: begin again").Because(err)
 	}
 	return stepResponse{}, leader.ErrNotTaken
 }

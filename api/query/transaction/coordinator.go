@@ -9,6 +9,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
@@ -18,7 +19,6 @@ import (
 	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -27,7 +27,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// AutoCommitter runs a query outside of any explicit transaction. Errors are *refusal.Error.
+// AutoCommitter runs a query outside of any explicit transaction. Errors are *apierror.Error.
 type AutoCommitter interface {
 	Cypher(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error)
 	// CheckCommand returns what Cypher would now return for a command on a database, and changes nothing.
@@ -52,7 +52,7 @@ type Config struct {
 	Activity    *activity.Monitor
 	Files       *loadcsv.Store
 	Views       *views.Cache
-	Explainer   *refusal.Explainer
+	Explainer   *apierror.Explainer
 	// AutoCommit runs those statements of a held transaction that commit by themselves or address the system database.
 	AutoCommit AutoCommitter
 	Records    *idempotency.Records
@@ -69,7 +69,7 @@ type Coordinator struct {
 	ids        *tx.Sealer
 	running    *running.Table
 	preparer   *statement.Preparer
-	explainer  *refusal.Explainer
+	explainer  *apierror.Explainer
 	autoCommit AutoCommitter
 	records    *idempotency.Records
 
@@ -104,7 +104,7 @@ func New(c Config) *Coordinator {
 	}
 }
 
-// Begin begins a transaction on the leader. Errors are *refusal.Error.
+// Begin begins a transaction on the leader. Errors are *apierror.Error.
 func (c *Coordinator) Begin(ctx context.Context, p tenancy.Principal, spec TxSpec) (TxInfo, error) {
 	if err := c.validator.checkBegin(p, &spec); err != nil {
 		return TxInfo{}, c.explainer.Explain(err)
@@ -122,13 +122,13 @@ func (c *Coordinator) Begin(ctx context.Context, p tenancy.Principal, spec TxSpe
 }
 
 // Cypher runs one statement in a transaction. The request must have no consistency or bookmark. A
-// statement that fails leaves the transaction unchanged. Errors are *refusal.Error.
+// statement that fails leaves the transaction unchanged. Errors are *apierror.Error.
 func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.Request, sink statement.Sink) (statement.Summary, error) {
 	query, err := c.validator.checkStatement(request)
 	if err == nil && query.NeedsImplicitTransaction() {
 		err = errNeedsImplicit
 	} else if err == nil && query.InTransactions() {
-		err = refusal.New(refusal.BadRequest, "A query that commits by itself, such as apoc.periodic.iterate or CREATE DATABASE, cannot run in an explicit transaction over HTTP: send it to /cypher")
+		err = apierror.New(apierror.BadRequest, "A query that commits by itself, such as apoc.periodic.iterate or CREATE DATABASE, cannot run in an explicit transaction over HTTP: send it to /cypher")
 	}
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
@@ -156,7 +156,7 @@ func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.R
 	return summary, nil
 }
 
-// runCharged charges a statement, receives its uploads, calls run, and records the usage. Errors are *refusal.Error.
+// runCharged charges a statement, receives its uploads, calls run, and records the usage. Errors are *apierror.Error.
 func (c *Coordinator) runCharged(ctx context.Context, given statement.Request, query *cypher.Query, run func(statement.Input) (statement.Summary, error)) (statement.Summary, error) {
 	request, started := statement.Input{Request: given}, time.Now()
 	if err := c.preparer.AttachFiles(&request, query); err != nil {
@@ -195,7 +195,7 @@ func (c *Coordinator) route(ctx context.Context, id tx.ID, query *cypher.Query, 
 }
 
 // Commit commits a transaction. A repeated call returns the same result, marked as replayed (R14). arrivedMs is when the request
-// arrived, in Unix milliseconds. Errors are *refusal.Error.
+// arrived, in Unix milliseconds. Errors are *apierror.Error.
 func (c *Coordinator) Commit(ctx context.Context, p tenancy.Principal, id string, arrivedMs int64) (TxCommit, error) {
 	opened, err := c.validator.openID(p, id)
 	if errors.Is(err, tx.ErrUnknown) && c.outcomes.fromAnotherCell(p, id) {
@@ -226,9 +226,9 @@ func (c *Coordinator) commit(ctx context.Context, p tenancy.Principal, id tx.ID,
 
 // explainCommit converts the error of a commit for the client. If the outcome is unknown but can still be determined, the hint
 // says how.
-func (c *Coordinator) explainCommit(id tx.ID, err error) *refusal.Error {
+func (c *Coordinator) explainCommit(id tx.ID, err error) *apierror.Error {
 	refused := c.explainer.Explain(err)
-	if refused.Code != refusal.UnknownOutcome || !id.Held && c.outcomes.recordExpired(id) {
+	if refused.Code != apierror.UnknownOutcome || !id.Held && c.outcomes.recordExpired(id) {
 		return refused
 	}
 	hinted := *refused
@@ -239,7 +239,7 @@ func (c *Coordinator) explainCommit(id tx.ID, err error) *refusal.Error {
 	return &hinted
 }
 
-// Rollback rolls a transaction back. Errors are *refusal.Error.
+// Rollback rolls a transaction back. Errors are *apierror.Error.
 func (c *Coordinator) Rollback(ctx context.Context, p tenancy.Principal, id string) error {
 	opened, err := c.validator.openID(p, id)
 	if err != nil {

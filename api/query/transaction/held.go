@@ -6,10 +6,10 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -17,7 +17,7 @@ import (
 )
 
 // HeldTx is a transaction that belongs to one client connection, which must end it. It is not safe for concurrent use. Errors of
-// its methods are *refusal.Error.
+// its methods are *apierror.Error.
 //
 // While its statements only read, it lives on this node: they all read one version, or at read committed each the newest,
 // and the leader does not know of it. The first statement that writes moves it to the leader.
@@ -177,7 +177,7 @@ func (t *HeldTx) moveOrRead(ctx context.Context, query *cypher.Query, request st
 		return statement.Summary{}, t.outdated
 	}
 	summary, err := t.move(ctx, query, request, sink)
-	if err == nil || t.reading == nil || query.Writes() || query.UsesProjections() || t.coordinator.explainer.Explain(err).Code != refusal.Conflict {
+	if err == nil || t.reading == nil || query.Writes() || query.UsesProjections() || t.coordinator.explainer.Explain(err).Code != apierror.Conflict {
 		return summary, err
 	}
 	t.outdated = err

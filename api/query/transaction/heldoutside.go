@@ -3,8 +3,8 @@ package transaction
 import (
 	"context"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -17,16 +17,16 @@ import (
 //   - A procedure that commits by itself, such as apoc.periodic.iterate, runs at once, and its batches stay.
 
 var (
-	errReplacement = &refusal.Error{
-		Code: refusal.BadRequest, Detail: "CREATE OR REPLACE DATABASE cannot run in a transaction: drivers repeat those, and a repetition would erase newer writes",
+	errReplacement = &apierror.Error{
+		Code: apierror.BadRequest, Detail: "CREATE OR REPLACE DATABASE cannot run in a transaction: drivers repeat those, and a repetition would erase newer writes",
 		Hint: "send it as an auto-commit query, with session.run()",
 	}
-	errNeedsImplicit = &refusal.Error{
-		Code: refusal.BadRequest, Detail: "CALL { … } IN TRANSACTIONS cannot run in an explicit transaction, since a rollback could not undo its batches",
-		Hint: "send it as an auto-commit query, with session.run() or to /cypher", More: refusal.More{Condition: ast.NewCondition(refusal.ConditionExplicitTransaction)},
+	errNeedsImplicit = &apierror.Error{
+		Code: apierror.BadRequest, Detail: "CALL { … } IN TRANSACTIONS cannot run in an explicit transaction, since a rollback could not undo its batches",
+		Hint: "send it as an auto-commit query, with session.run() or to /cypher", More: apierror.More{Condition: ast.NewCondition(apierror.ConditionExplicitTransaction)},
 	}
-	errCommandNotAlone = refusal.New(refusal.BadRequest, "CREATE, ALTER or DROP DATABASE must be the only statement of its transaction")
-	errNotFirst        = refusal.New(refusal.BadRequest, "A query that commits by itself, such as apoc.periodic.iterate, must come before the other statements of its transaction")
+	errCommandNotAlone = apierror.New(apierror.BadRequest, "CREATE, ALTER or DROP DATABASE must be the only statement of its transaction")
+	errNotFirst        = apierror.New(apierror.BadRequest, "A query that commits by itself, such as apoc.periodic.iterate, must come before the other statements of its transaction")
 )
 
 // accepts returns an error if the query is not allowed in the transaction's current state.

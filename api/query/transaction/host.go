@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
@@ -14,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -183,7 +183,7 @@ func (h *host) stayOnSnapshot(r *statement.Run, transaction *tx.Transaction) err
 	old, exists := registry.DatabaseAt(place)
 	switch {
 	case !exists && !registry.Restored(place.Tenant, transaction.Database()):
-		return refusal.New(refusal.NotFound, "The transaction's database was deleted; %q is now a different database", transaction.Database())
+		return apierror.New(apierror.NotFound, "The transaction's database was deleted; %q is now a different database", transaction.Database())
 	case !exists || transaction.Changed() || r.Query.Writes() || r.Input.Principal.Restricted():
 		return lane.ErrReplaced
 	}

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 )
 
@@ -25,8 +25,8 @@ const (
 )
 
 var (
-	errNodeStops  = refusal.New(refusal.Conflict, "The transaction was rolled back because the node of its connection is stopping or has ended it. Nothing was applied: begin again")
-	errNodeSilent = refusal.New(refusal.Conflict, "The transaction was rolled back because the leader could not reach the node of its connection: begin again")
+	errNodeStops  = apierror.New(apierror.Conflict, "The transaction was rolled back because the node of its connection is stopping or has ended it. Nothing was applied: begin again")
+	errNodeSilent = apierror.New(apierror.Conflict, "The transaction was rolled back because the leader could not reach the node of its connection: begin again")
 )
 
 // origin says where the client of a held transaction or a forwarded write is.

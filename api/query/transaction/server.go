@@ -10,13 +10,13 @@ import (
 	"github.com/hivellm/nexus/api/internal/traceparent"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/api/wire"
@@ -32,7 +32,7 @@ type server struct {
 	ids       *tx.Sealer
 	running   *running.Table
 	files     *loadcsv.Store
-	explainer *refusal.Explainer
+	explainer *apierror.Explainer
 	validator *validator
 	host      *host
 	tracer    trace.Tracer
@@ -88,7 +88,7 @@ func (s *server) dispatch(ctx context.Context, from origin, step TxHop, sink sta
 	case step.Step == StepRollback:
 		err = s.host.rollback(ctx, p, id)
 	default:
-		err = refusal.New(refusal.BadRequest, "Unknown transaction step %d", step.Step)
+		err = apierror.New(apierror.BadRequest, "Unknown transaction step %d", step.Step)
 	}
 	return response, err
 }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -65,10 +65,10 @@ func (v *validator) checkStatement(request statement.Request) (*cypher.Query, er
 		return nil, err
 	}
 	if request.ReadOnly && query.Writes() {
-		return nil, refusal.ReadOnly("The request is for reading, but this statement writes")
+		return nil, apierror.ReadOnly("The request is for reading, but this statement writes")
 	}
 	if request.Consistency != "" || request.Bookmark != "" {
-		return nil, refusal.New(refusal.BadRequest, "A statement in a transaction cannot have a consistency or a bookmark")
+		return nil, apierror.New(apierror.BadRequest, "A statement in a transaction cannot have a consistency or a bookmark")
 	}
 	return query, nil
 }
@@ -89,10 +89,10 @@ func (v *validator) openID(p tenancy.Principal, text string) (tx.ID, error) {
 // checkDatabase returns an error if a statement names a database other than its transaction's own.
 func checkDatabase(named, own string) error {
 	if named != "" && tenancy.CanonicalDatabase(named) != own {
-		return refusal.New(refusal.BadRequest, "The transaction belongs to the database %q", own)
+		return apierror.New(apierror.BadRequest, "The transaction belongs to the database %q", own)
 	}
 	return nil
 }
 
 // errReadOnlyTx rejects a write in a read-only transaction.
-var errReadOnlyTx = refusal.ReadOnly("The transaction began with access_mode read and does not accept statements that write")
+var errReadOnlyTx = apierror.ReadOnly("The transaction began with access_mode read and does not accept statements that write")

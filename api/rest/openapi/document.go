@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -126,11 +126,11 @@ func Template(path string) (template string, names []string) {
 // describeProblems makes a response for each status of the table of error codes.
 func (w *writer) describeProblems(sample any) {
 	codes, lists := &Schema{Type: "string"}, map[int]string{}
-	for _, code := range slices.Sorted(slices.Values(refusal.Codes())) {
+	for _, code := range slices.Sorted(slices.Values(apierror.Codes())) {
 		codes.Enum = append(codes.Enum, string(code))
 		lists[code.Traits().Status] += fmt.Sprintf("- `%s`: %s\n", code, code.Traits().Title)
 	}
-	w.custom[reflect.TypeFor[refusal.Code]()] = codes
+	w.custom[reflect.TypeFor[apierror.Code]()] = codes
 	w.custom[reflect.TypeFor[types.Code]()] = codes
 	w.problems = map[int]body{}
 	for status, list := range lists {

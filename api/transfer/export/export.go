@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -63,18 +63,18 @@ var kindNames = map[string]record.Kind{"schema": record.Schema, "nodes": record.
 func New(format, only string) (Export, error) {
 	at := slices.IndexFunc(Formats, func(f Format) bool { return format == "" || f.Name == format })
 	if at < 0 {
-		return Export{}, refusal.New(refusal.BadRequest, "The format must be jsonl, csv, cypher or graphml, not %.40q", format)
+		return Export{}, apierror.New(apierror.BadRequest, "The format must be jsonl, csv, cypher or graphml, not %.40q", format)
 	}
 	e := Export{Formats[at], map[record.Kind]bool{}}
 	for name := range strings.SplitSeq(cmp.Or(only, "schema,nodes,relationships,state"), ",") {
 		kind, known := kindNames[name]
 		if !known {
-			return e, refusal.New(refusal.BadRequest, "An export holds schema, nodes, relationships and state, not %.40q", name)
+			return e, apierror.New(apierror.BadRequest, "An export holds schema, nodes, relationships and state, not %.40q", name)
 		}
 		e.kinds[kind] = true
 	}
 	if e.Name == "cypher" && e.kinds[record.Relationship] && !e.kinds[record.Node] {
-		return e, refusal.New(refusal.BadRequest, "A script cannot create relationships without their nodes")
+		return e, apierror.New(apierror.BadRequest, "A script cannot create relationships without their nodes")
 	}
 	return e, nil
 }

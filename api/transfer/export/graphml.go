@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -23,7 +23,7 @@ const graphMLHead = xml.Header + `<graphml xmlns="http://graphml.graphdrawing.or
 func beginGraphML(w *walk) (encoder, []byte, error) {
 	for _, name := range slices.Concat(w.graph.LabelNames(), w.graph.TypeNames(), w.graph.PropertyKeyNames()) {
 		if beyondXML(value.String(name)) {
-			return nil, nil, refusal.New(refusal.BadRequest, "XML cannot hold the name %.60q: choose another format", name)
+			return nil, nil, apierror.New(apierror.BadRequest, "XML cannot hold the name %.60q: choose another format", name)
 		}
 	}
 	columns, positions, err := w.columns(columnInXML)

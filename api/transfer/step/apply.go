@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -43,7 +43,7 @@ type writer struct {
 	receipt Receipt
 }
 
-// Apply writes a step. If a record fails it, the error is a *refusal.Error whose Position.Line counts the records from 1.
+// Apply writes a step. If a record fails it, the error is a *apierror.Error whose Position.Line counts the records from 1.
 func Apply(s Step, lane Lane) (Receipt, error) {
 	d, err := newDecoder(s.Data)
 	if err != nil {
@@ -77,7 +77,7 @@ func (w *writer) refused(position int, err error) error {
 	case code == "":
 		return err
 	case !w.skip:
-		return &refusal.Error{Code: code, Detail: reason, Position: &refusal.Position{Line: position + 1}}
+		return &apierror.Error{Code: code, Detail: reason, Position: &apierror.Position{Line: position + 1}}
 	case len(w.receipt.Reasons) < MaxReasons:
 		w.receipt.Reasons = append(w.receipt.Reasons, fmt.Sprintf("%.300s", reason))
 	}
@@ -86,17 +86,17 @@ func (w *writer) refused(position int, err error) error {
 }
 
 // judge returns code and reason of an error that is a record's own fault; no code for any other.
-func judge(err error) (refusal.Code, string) {
+func judge(err error) (apierror.Code, string) {
 	var statement *cypher.Error
 	switch {
 	case errors.As(err, &statement):
-		return refusal.CodeOf(err), statement.Message
+		return apierror.CodeOf(err), statement.Message
 	case errors.As(err, new(*graph.UniqueViolation)), errors.As(err, new(*graph.MissingPropertyError)):
-		return refusal.ConstraintViolation, err.Error()
+		return apierror.ConstraintViolation, err.Error()
 	case errors.As(err, new(*graph.NotFoundError)):
-		return refusal.BadRequest, "a node of the relationship was skipped, or has been deleted"
+		return apierror.BadRequest, "a node of the relationship was skipped, or has been deleted"
 	case errors.As(err, new(*graph.PropertyTypeError)):
-		return refusal.BadRequest, err.Error()
+		return apierror.BadRequest, err.Error()
 	}
 	return "", ""
 }
@@ -168,7 +168,7 @@ func (w *writer) statement(r *record.Record, parameters *value.Map) error {
 	}
 	stats, err := w.Run(r.Names[0], parameters)
 	if err == nil && r.Kind != record.Schema && stats.IndexesAdded+stats.IndexesRemoved+stats.ConstraintsAdded+stats.ConstraintsRemoved > 0 {
-		return refusal.New(refusal.BadRequest, "In a script only CREATE and DROP can change indexes and constraints")
+		return apierror.New(apierror.BadRequest, "In a script only CREATE and DROP can change indexes and constraints")
 	}
 	if err != nil {
 		if code, _ := judge(err); code == "" || w.PartsSent() != sent {

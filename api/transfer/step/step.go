@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -119,7 +119,7 @@ func appendTexts(dst []byte, texts []string) []byte {
 	return dst
 }
 
-var errMalformed = refusal.New(refusal.BadRequest, "The body is not a step of an import")
+var errMalformed = apierror.New(apierror.BadRequest, "The body is not a step of an import")
 
 // decoder reads a step. Once something is wrong, bad is set and all results are zero.
 type decoder struct {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
@@ -150,14 +150,14 @@ func problemOf(err error) error {
 	if !errors.As(err, &refused) {
 		return err
 	}
-	p := &client.Problem{Code: refusal.Code(refused.Code), Detail: refused.Detail}
+	p := &client.Problem{Code: apierror.Code(refused.Code), Detail: refused.Detail}
 	switch {
 	case strings.HasSuffix(refused.Code, ".RateLimitExceeded"):
-		p.Code = refusal.RateLimitExceeded
+		p.Code = apierror.RateLimitExceeded
 	case strings.HasPrefix(refused.Code, "Neo."):
 		return err
 	}
-	if p.Exit() == refusal.ExitQuota {
+	if p.Exit() == apierror.ExitQuota {
 		p.Hint = "the tenant's limits end before the cluster's: use a tenant on the plan unlimited"
 	}
 	return p

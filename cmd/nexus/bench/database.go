@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
@@ -65,7 +65,7 @@ func (d *database) create(ctx context.Context) error {
 	name := "bench-" + strings.ToLower(rand.Text())
 	err := d.change(ctx, http.MethodPost, "/databases", types.DatabaseRequest{Name: name})
 	var interrupted *client.Interrupted
-	if err == nil || errors.As(err, &interrupted) || hasCode(err, refusal.UnknownOutcome) {
+	if err == nil || errors.As(err, &interrupted) || hasCode(err, apierror.UnknownOutcome) {
 		d.name = name
 	}
 	if err != nil {
@@ -80,7 +80,7 @@ func (d *database) drop(ctx context.Context) error {
 	if d.name, d.holds = "", ""; name == "" {
 		return nil
 	}
-	if err := d.change(ctx, http.MethodDelete, "/databases/"+name, nil); err != nil && !hasCode(err, refusal.NotFound) {
+	if err := d.change(ctx, http.MethodDelete, "/databases/"+name, nil); err != nil && !hasCode(err, apierror.NotFound) {
 		return fmt.Errorf("the database %s is left behind, delete it: %w", name, err)
 	}
 	return nil
@@ -92,7 +92,7 @@ func (d *database) change(ctx context.Context, method, path string, body any) er
 	defer cancel()
 	for {
 		_, err := d.cluster.Do(ctx, method, path, body)
-		if !hasCode(err, refusal.RateLimitExceeded) {
+		if !hasCode(err, apierror.RateLimitExceeded) {
 			return err
 		}
 		select {
@@ -103,7 +103,7 @@ func (d *database) change(ctx context.Context, method, path string, body any) er
 	}
 }
 
-func hasCode(err error, code refusal.Code) bool {
+func hasCode(err error, code apierror.Code) bool {
 	var problem *client.Problem
 	return errors.As(err, &problem) && problem.Code == code
 }

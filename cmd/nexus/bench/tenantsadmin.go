@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
@@ -58,7 +58,7 @@ func (a *adminProvider) remove(ctx context.Context, prefix string) error {
 			_, err := a.operator.Do(ctx, http.MethodDelete, "/admin/tenants/"+a.ids[i], nil)
 			return err
 		})
-		if hasCode(err, refusal.NotFound) {
+		if hasCode(err, apierror.NotFound) {
 			return nil
 		}
 		return err

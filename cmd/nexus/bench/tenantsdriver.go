@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
@@ -127,7 +127,7 @@ func (d *Driver) send(c *connection, into *Tally) (answered time.Time, err error
 	switch refused := refusalOf(err); {
 	case refused == nil:
 		return answered, err
-	case t.quota.explains(&g.limits, refusal.Code(refused.Code)):
+	case t.quota.explains(&g.limits, apierror.Code(refused.Code)):
 		into.OverLimit.add(refused.Code, 1)
 	default:
 		into.BelowLimit.add(refused.Code, 1)

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -106,8 +106,8 @@ func temporary(err error) bool {
 	if refused == nil {
 		return errors.Is(err, errNoRows)
 	}
-	code := refusal.Code(refused.Code)
-	return code == refusal.RateLimitExceeded || code == refusal.UnknownOutcome || code.Traits().Exit == refusal.ExitUnavailable
+	code := apierror.Code(refused.Code)
+	return code == apierror.RateLimitExceeded || code == apierror.UnknownOutcome || code.Traits().Exit == apierror.ExitUnavailable
 }
 
 // retry repeats try while its error is one to repeat, for at most patience. It returns the last error.

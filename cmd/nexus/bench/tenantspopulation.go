@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
@@ -121,7 +121,7 @@ func (p *Population) Add(ctx context.Context, spec GroupSpec) (*Group, error) {
 // awaitKeys waits until every node knows the keys. It asks as the operator, since a node slows down a client that sends
 // unknown keys. Keys arrive in the order of their creation, so the last of each batch is enough.
 func (p *Population) awaitKeys(ctx context.Context, accounts []account) error {
-	unknown := func(err error) bool { return hasCode(err, refusal.NotFound) }
+	unknown := func(err error) bool { return hasCode(err, apierror.NotFound) }
 	for _, node := range p.operator.Each() {
 		for from := 0; from < len(accounts); from += hubBatch {
 			last := accounts[min(from+hubBatch, len(accounts))-1]
@@ -200,5 +200,5 @@ func complete(ctx context.Context, call func(context.Context) error) error {
 // outcomeUnknown reports whether a call that has failed may have taken effect.
 func outcomeUnknown(err error) bool {
 	var interrupted *client.Interrupted
-	return errors.As(err, &interrupted) || errors.Is(err, context.DeadlineExceeded) || hasCode(err, refusal.UnknownOutcome)
+	return errors.As(err, &interrupted) || errors.Is(err, context.DeadlineExceeded) || hasCode(err, apierror.UnknownOutcome)
 }

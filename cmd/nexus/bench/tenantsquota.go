@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -46,16 +46,16 @@ func (q *quota) record(limits *tenancy.Limits, now time.Time, write bool) {
 }
 
 // explains reports whether the tenant has asked for more than the limit that a refusal's code stands for.
-func (q *quota) explains(limits *tenancy.Limits, code refusal.Code) bool {
+func (q *quota) explains(limits *tenancy.Limits, code apierror.Code) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	monthly := above(q.requests, limits.RequestsPerMonth) || above(q.writes, limits.WritesPerMonth)
 	switch code {
-	case refusal.RateLimitExceeded:
+	case apierror.RateLimitExceeded:
 		return q.exceeded || monthly
-	case refusal.QuotaExceeded:
+	case apierror.QuotaExceeded:
 		return monthly
-	case refusal.StorageQuotaExceeded:
+	case apierror.StorageQuotaExceeded:
 		return above(q.writes+peopleEach, limits.MaxNodes)
 	}
 	return false

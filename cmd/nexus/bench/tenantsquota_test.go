@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -20,19 +20,19 @@ func TestQuota_ExplainsOnlyRefusalsBeyondALimit(t *testing.T) {
 		requests int
 		apart    time.Duration
 		writes   bool
-		code     refusal.Code
+		code     apierror.Code
 		want     bool
 	}{
-		{"at the rate", 1000, 100 * time.Millisecond, false, refusal.RateLimitExceeded, false},
-		{"within the burst", 15, 0, false, refusal.RateLimitExceeded, false},
-		{"beyond the burst", 50, 0, false, refusal.RateLimitExceeded, true},
-		{"another code", 1, 0, false, refusal.Overloaded, false},
-		{"the bucket is half full", 1, time.Second, false, refusal.RateLimitExceeded, true},
-		{"the bucket is full", 1, 2 * time.Second, false, refusal.RateLimitExceeded, false},
-		{"below the limit of nodes", 50, time.Second, true, refusal.StorageQuotaExceeded, false},
-		{"beyond it", 50, time.Second, true, refusal.StorageQuotaExceeded, true},
-		{"the month's last write", 100, time.Second, true, refusal.QuotaExceeded, false},
-		{"one more", 1, time.Second, true, refusal.QuotaExceeded, true},
+		{"at the rate", 1000, 100 * time.Millisecond, false, apierror.RateLimitExceeded, false},
+		{"within the burst", 15, 0, false, apierror.RateLimitExceeded, false},
+		{"beyond the burst", 50, 0, false, apierror.RateLimitExceeded, true},
+		{"another code", 1, 0, false, apierror.Overloaded, false},
+		{"the bucket is half full", 1, time.Second, false, apierror.RateLimitExceeded, true},
+		{"the bucket is full", 1, 2 * time.Second, false, apierror.RateLimitExceeded, false},
+		{"below the limit of nodes", 50, time.Second, true, apierror.StorageQuotaExceeded, false},
+		{"beyond it", 50, time.Second, true, apierror.StorageQuotaExceeded, true},
+		{"the month's last write", 100, time.Second, true, apierror.QuotaExceeded, false},
+		{"one more", 1, time.Second, true, apierror.QuotaExceeded, true},
 	} {
 		for range step.requests {
 			now = now.Add(step.apart)

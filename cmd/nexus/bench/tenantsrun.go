@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
@@ -160,7 +160,7 @@ func (r *TenantResult) summarize(rounds, baseline []*Tally) {
 // preparationProblem gives a refusal during the preparation the exit code that it has in other commands.
 func preparationProblem(err error) error {
 	if refused := refusalOf(err); refused != nil {
-		return &client.Problem{Code: refusal.Code(refused.Code), Detail: err.Error()}
+		return &client.Problem{Code: apierror.Code(refused.Code), Detail: err.Error()}
 	}
 	return err
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
@@ -84,7 +84,7 @@ func (p *program) moveTenant(ctx context.Context, id, to string, wait bool) erro
 			case now.Moving:
 				return fmt.Sprintf("%s is leaving cell %s", id, now.Cell), nil
 			case now.Failure != "":
-				return "", &client.Problem{Code: refusal.Conflict, Status: http.StatusConflict, Detail: fmt.Sprintf("tenant %s stays in cell %s: %s", id, now.Cell, now.Failure)}
+				return "", &client.Problem{Code: apierror.Conflict, Status: http.StatusConflict, Detail: fmt.Sprintf("tenant %s stays in cell %s: %s", id, now.Cell, now.Failure)}
 			}
 			return "", nil
 		})

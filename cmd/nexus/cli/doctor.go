@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/inspect"
@@ -45,7 +45,7 @@ func (p *program) look(ctx context.Context, wait time.Duration, ask func(*client
 	}
 	for until := time.Now().Add(wait); ; {
 		content, err := ask(cluster.Within(lookTimeout))
-		if content || time.Now().After(until) || err != nil && p.exitCode(err) != refusal.ExitUnavailable {
+		if content || time.Now().After(until) || err != nil && p.exitCode(err) != apierror.ExitUnavailable {
 			return err
 		}
 		select {
@@ -90,9 +90,9 @@ func (p *program) clusterStatus(ctx context.Context, wait time.Duration) error {
 	}
 	switch {
 	case status.Condition == health.Down:
-		return &unwell{status.Sentence(), refusal.ExitUnavailable}
+		return &unwell{status.Sentence(), apierror.ExitUnavailable}
 	case status.Condition == health.Degraded:
-		return &unwell{status.Sentence(), refusal.ExitPartlyDone}
+		return &unwell{status.Sentence(), apierror.ExitPartlyDone}
 	case printer.Format == output.FormatTable:
 		printer.Note("%s", status.Sentence())
 	}
@@ -152,9 +152,9 @@ func (p *program) printDiagnosis(d health.Diagnosis) error {
 	if err != nil || d.Result == health.OK {
 		return err
 	}
-	verdict := &unwell{fmt.Sprintf("failures: %d, warnings: %d", count[health.Failure], count[health.Warning]), refusal.ExitFailure}
+	verdict := &unwell{fmt.Sprintf("failures: %d, warnings: %d", count[health.Failure], count[health.Warning]), apierror.ExitFailure}
 	if d.Result == health.Warning {
-		verdict.exit = refusal.ExitPartlyDone
+		verdict.exit = apierror.ExitPartlyDone
 	}
 	return verdict
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/output"
@@ -102,5 +102,5 @@ func (p *program) printErasure(state types.Erasure) error {
 	if err != nil || state.Done {
 		return err
 	}
-	return &unwell{"deleted data may still be on a disk; to erase it and wait: nexus cluster erase", refusal.ExitPartlyDone}
+	return &unwell{"deleted data may still be on a disk; to erase it and wait: nexus cluster erase", apierror.ExitPartlyDone}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 func testRoot() *cobra.Command { return (&program{out: io.Discard, notes: io.Discard}).root() }
@@ -79,8 +79,8 @@ func TestRun_SuggestsCommandsAndFlags(t *testing.T) {
 		var notes strings.Builder
 		code := Run(t.Context(), strings.Fields(line), strings.NewReader(""), io.Discard, &notes)
 		_, got, _ := strings.Cut(notes.String(), "did you mean: ")
-		if got, _, _ = strings.Cut(got, "\n"); got != want || code != refusal.ExitUsage {
-			t.Errorf("nexus %s: exit code %d, want %d and the suggestion %q:\n%s", line, code, refusal.ExitUsage, want, &notes)
+		if got, _, _ = strings.Cut(got, "\n"); got != want || code != apierror.ExitUsage {
+			t.Errorf("nexus %s: exit code %d, want %d and the suggestion %q:\n%s", line, code, apierror.ExitUsage, want, &notes)
 		}
 	}
 }

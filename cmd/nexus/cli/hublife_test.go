@@ -8,7 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
@@ -45,23 +45,23 @@ func hubLife(ts *testscript.TestScript, _ bool, arguments []string) {
 	key, err := admin.CreateKey(ctx, types.KeyRequest{Name: "k", TenantID: tenant.ID, Hub: true, HubPermissions: []string{"read"}})
 	ts.Check(err)
 	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", "")
-	awaitEverywhere(ctx, ts, state, key.Key, "CREATE (n)", refusal.FunctionNotAllowed)
+	awaitEverywhere(ctx, ts, state, key.Key, "CREATE (n)", apierror.FunctionNotAllowed)
 
 	change := func(status string) {
 		_, err := operator.Do(ctx, http.MethodPatch, "/dev/users/"+user.User.ID, map[string]string{"status": status})
 		ts.Check(err)
 	}
 	change("suspended")
-	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", refusal.TenantSuspended)
+	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", apierror.TenantSuspended)
 	change("active")
 	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", "")
 	_, err = operator.Do(ctx, http.MethodPatch, "/dev/keys/"+key.HubKeyID, map[string]time.Time{"expires_at": time.Now()})
 	ts.Check(err)
-	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", refusal.InvalidToken)
+	awaitEverywhere(ctx, ts, state, key.Key, "RETURN 1 AS x", apierror.InvalidToken)
 }
 
 // awaitEverywhere waits until every node responds to a query with the given error code, "" for success.
-func awaitEverywhere(ctx context.Context, ts *testscript.TestScript, state devState, key, query string, want refusal.Code) {
+func awaitEverywhere(ctx context.Context, ts *testscript.TestScript, state devState, key, query string, want apierror.Code) {
 	began := time.Now()
 	ticker := time.NewTicker(5 * time.Millisecond)
 	defer ticker.Stop()

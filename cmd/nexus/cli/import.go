@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/transfer/record"
 	sources "github.com/hivellm/nexus/api/transfer/source"
@@ -87,7 +87,7 @@ In place of files, neo4j://user@host:7687/database or bolt://... copies a runnin
 
 // importError gives an error the type that decides its exit code.
 func importError(err error) error {
-	var refused *refusal.Error
+	var refused *apierror.Error
 	switch {
 	case errors.As(err, new(*sources.OptionError)):
 		return usage("%s", err)

@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/importer"
@@ -64,7 +64,7 @@ func (r *importRun) start(ctx context.Context, arguments []string) error {
 	time.Local = time.UTC // see boltcopy.Connect
 	err = r.copyDatabase(ctx, address, skip)
 	if boltcopy.IsDenied(err) {
-		return &client.Problem{Code: refusal.AuthenticationRequired, Detail: err.Error()}
+		return &client.Problem{Code: apierror.AuthenticationRequired, Detail: err.Error()}
 	}
 	return err
 }

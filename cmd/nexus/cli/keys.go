@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hivellm/nexus/api/admin/keys"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -198,7 +198,7 @@ func (p *program) revokeKey(ctx context.Context, path string) error {
 	}
 	answer, err := cluster.Do(ctx, http.MethodPost, path, nil)
 	var cells types.CellList
-	if hasCode(err, refusal.NotFound) && p.cell == "" && cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells) == nil {
+	if hasCode(err, apierror.NotFound) && p.cell == "" && cluster.Into(ctx, http.MethodGet, cellsPath, nil, &cells) == nil {
 		for _, cell := range cells.Cells {
 			if found, failed := cluster.InCell(cell.Name).Do(ctx, http.MethodPost, path, nil); failed == nil {
 				answer, err = found, nil

@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/apierror"
 	apiclient "github.com/hivellm/nexus/api/client"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/node"
@@ -205,7 +205,7 @@ func checkIDFormChange(ctx context.Context, cluster *client.Client) error {
 	case err != nil || status.FeatureLevel >= command.LevelOneCypher:
 		return client.Adapt(err)
 	}
-	return &client.Problem{Code: refusal.Conflict, Detail: `a tenant's setting cypher can change only after "nexus upgrade finalize": until then, create a tenant with that setting`}
+	return &client.Problem{Code: apierror.Conflict, Detail: `a tenant's setting cypher can change only after "nexus upgrade finalize": until then, create a tenant with that setting`}
 }
 
 // checkFits checks the tenant's limits before anything is sent. Its other databases are only counted when pieces
@@ -224,7 +224,7 @@ func (s *source) checkFits(wire types.Limits) error {
 		sum = sum.Plus(tenancy.Usage{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes})
 	}
 	if refused := tenancy.CheckGrowth(limits, tenancy.Usage{}, sum); refused != nil {
-		return &client.Problem{Code: refusal.StorageQuotaExceeded, Status: http.StatusForbidden, Detail: "nothing was copied: " + refused.Error()}
+		return &client.Problem{Code: apierror.StorageQuotaExceeded, Status: http.StatusForbidden, Detail: "nothing was copied: " + refused.Error()}
 	}
 	return nil
 }
@@ -254,7 +254,7 @@ func (s *source) migrateDatabase(ctx context.Context, p *program, to importTarge
 	defer progress.end()
 	report, err := restore.CopyDatabase(ctx, version, to, progress.update)
 	if errors.Is(err, restore.ErrCopyDiffers) {
-		err = &client.Problem{Code: refusal.AlreadyExists, Status: http.StatusConflict, Detail: err.Error()}
+		err = &client.Problem{Code: apierror.AlreadyExists, Status: http.StatusConflict, Detail: err.Error()}
 	}
 	result.State = "copied"
 	if report.Pieces == 0 {
@@ -298,7 +298,7 @@ func markUnknown(err error) error {
 	switch {
 	case errors.As(err, &interrupted), errors.As(err, &unreachable):
 		return &restore.UnknownOutcome{Cause: err}
-	case errors.As(err, &problem) && (problem.Code == refusal.UnknownOutcome || problem.Status == http.StatusServiceUnavailable):
+	case errors.As(err, &problem) && (problem.Code == apierror.UnknownOutcome || problem.Status == http.StatusServiceUnavailable):
 		return &restore.UnknownOutcome{Cause: err}
 	}
 	return err

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
@@ -57,7 +57,7 @@ func (p *program) explainToken(c *cobra.Command, s api.OAuthSettings) error {
 		return err
 	}
 	if !e.Valid {
-		return &client.Problem{Code: refusal.InvalidToken, Detail: "the token is refused: " + e.Reason, Hint: "compare its claims with the settings of oauth"}
+		return &client.Problem{Code: apierror.InvalidToken, Detail: "the token is refused: " + e.Reason, Hint: "compare its claims with the settings of oauth"}
 	}
 	p.printer().Note("nodes accept it if the tenant with the %s %q exists and is active", e.TenantBy, e.Tenant)
 	return nil

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 func TestPaths_RefuseURLs(t *testing.T) {
@@ -35,7 +35,7 @@ func TestPaths_RefuseURLs(t *testing.T) {
 			var notes strings.Builder
 			arguments := strings.Fields(strings.Replace(line, "URL", scheme+"bucket/x/", 1))
 			code := Run(t.Context(), append(arguments, "--addr", "127.0.0.1:0"), strings.NewReader(""), &notes, &notes)
-			if code != refusal.ExitUsage || !strings.Contains(notes.String(), "URLs ("+scheme+") are not supported") {
+			if code != apierror.ExitUsage || !strings.Contains(notes.String(), "URLs ("+scheme+") are not supported") {
 				t.Errorf("%s: exit code %d, %s", line, code, &notes)
 			}
 		}

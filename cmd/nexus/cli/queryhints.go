@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/output"
@@ -19,12 +19,12 @@ import (
 // advise gives the error of a query the hint that MCP's tools give.
 func advise(problem *client.Problem, query string) {
 	var body types.Problem
-	if json.Unmarshal(problem.Raw, &body) != nil || problem.Code == refusal.ParameterMissing { // the tools pass parameters differently
+	if json.Unmarshal(problem.Raw, &body) != nil || problem.Code == apierror.ParameterMissing { // the tools pass parameters differently
 		return
 	}
-	refused := &refusal.Error{Code: problem.Code}
+	refused := &apierror.Error{Code: problem.Code}
 	if body.Error != nil {
-		refused.Cypher = &refusal.CypherError{Detail: body.Error.Detail}
+		refused.Cypher = &apierror.CypherError{Detail: body.Error.Detail}
 	}
 	problem.Hint = cmp.Or(advice.Hint(query, refused), problem.Hint)
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -122,13 +122,13 @@ func checkAlone(ctx context.Context, c *config.Config, s *restore.Survivor) erro
 		return err
 	}
 	if identity.ClusterID != s.ClusterID {
-		return &client.Problem{Code: refusal.Conflict,
+		return &client.Problem{Code: apierror.Conflict,
 			Detail: fmt.Sprintf("%s is of cluster %s, but %s belongs to cluster %s; nothing was changed", cmp.Or(c.Cluster.SecretsDir, c.Peer.CertFile), identity.ClusterID, s.Dir, s.ClusterID),
 			Hint:   "put the cluster's own secrets back; if they are lost: nexus backup create --data DIR, and restore it with new ones"}
 	}
 	for _, member := range s.Log.Members {
 		if raft.Answers(ctx, identity, member) {
-			return &client.Problem{Code: refusal.Conflict, Detail: fmt.Sprintf("node %s at %s is running; nothing was changed", member.ID, member.Peer),
+			return &client.Problem{Code: apierror.Conflict, Detail: fmt.Sprintf("node %s at %s is running; nothing was changed", member.ID, member.Peer),
 				Hint: "if the survivors are a majority, start them all; otherwise stop them, compare with --dry-run, and recover the best"}
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/admin/restores"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/cmd/nexus/client"
@@ -71,7 +71,7 @@ func restoresPath(tenant string) string {
 }
 
 // hasCode reports whether an error is a response with a code, from either of the two clients.
-func hasCode(err error, code refusal.Code) bool {
+func hasCode(err error, code apierror.Code) bool {
 	problem, refused := errors.AsType[*client.Problem](client.Adapt(err))
 	return refused && problem.Code == code
 }
@@ -181,7 +181,7 @@ func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o
 		}
 	}
 	if chosen == nil {
-		return &client.Problem{Code: refusal.NotFound, Status: http.StatusNotFound,
+		return &client.Problem{Code: apierror.NotFound, Status: http.StatusNotFound,
 			Detail: fmt.Sprintf(`tenant %s has no such replaced data: "nexus tenant restores ls %[1]s" lists what is kept`, tenant)}
 	}
 	replaced, err := p.swapIn(ctx, cluster, tenant, chosen.ID, o)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/output"
@@ -36,11 +36,11 @@ func (t *tenantImport) choose(argument string) (byName bool, _ error) {
 		at = named
 	}
 	if at < 0 {
-		return false, &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them, and --to chooses an earlier moment`, argument, restore.Format(t.image.Time))}
+		return false, &client.Problem{Code: apierror.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them, and --to chooses an earlier moment`, argument, restore.Format(t.image.Time))}
 	}
 	if t.account = accounts[at]; t.image.Registry().Incomplete(t.account.ID) {
 		return false, &client.Problem{
-			Code: refusal.Conflict, Status: http.StatusConflict, Detail: "nothing was changed: " + describeIncomplete(t.image, t.account.ID),
+			Code: apierror.Conflict, Status: http.StatusConflict, Detail: "nothing was changed: " + describeIncomplete(t.image, t.account.ID),
 			Hint: "use a backup or export from before the tenant was lost, or from after its import",
 		}
 	}
@@ -68,7 +68,7 @@ func (t *tenantImport) describeData(o tenantOptions) (*source, error) {
 		plan.Only = tenancy.CanonicalDatabase(o.database)
 		from.databases = slices.DeleteFunc(from.databases, func(d fsm.Database) bool { return d.Name != plan.Only })
 		if len(from.databases) == 0 {
-			return nil, &client.Problem{Code: refusal.NotFound, Detail: fmt.Sprintf(`tenant %s had no database %q at %s; "nexus backup verify" lists them`,
+			return nil, &client.Problem{Code: apierror.NotFound, Detail: fmt.Sprintf(`tenant %s had no database %q at %s; "nexus backup verify" lists them`,
 				t.account.ID, o.database, restore.Format(t.image.Time))}
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/input"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/output"
@@ -75,7 +75,7 @@ func Run(ctx context.Context, arguments []string, in io.Reader, out, notes io.Wr
 	root.SetArgs(arguments)
 	command, err := root.ExecuteContextC(ctx)
 	if err == nil {
-		return refusal.ExitOK
+		return apierror.ExitOK
 	}
 	err = client.Adapt(err)
 	p.printError(err)
@@ -147,7 +147,7 @@ func (p *program) printError(err error) {
 		if problem.Hint != "" {
 			fmt.Fprintf(p.notes, "  hint: %s\n", problem.Hint)
 		}
-		if problem.Code == refusal.Internal && problem.Instance != "" {
+		if problem.Code == apierror.Internal && problem.Instance != "" {
 			fmt.Fprintf(p.notes, "  request: %s\n", strings.TrimPrefix(problem.Instance, "urn:nexus:request:"))
 		}
 	}
@@ -166,19 +166,19 @@ func (p *program) exitCode(err error) int {
 	)
 	switch {
 	case !p.began, errors.As(err, &usageErr), errors.As(err, &settings):
-		return refusal.ExitUsage
+		return apierror.ExitUsage
 	case errors.As(err, &verdict):
 		return verdict.exit
 	case errors.As(err, &partly):
-		return refusal.ExitPartlyDone
+		return apierror.ExitPartlyDone
 	case errors.As(err, &problem):
 		return problem.Exit()
 	case errors.As(err, &unreachable):
-		return refusal.ExitUnavailable
+		return apierror.ExitUnavailable
 	case errors.As(err, &interrupted):
-		return refusal.UnknownOutcome.Traits().Exit
+		return apierror.UnknownOutcome.Traits().Exit
 	}
-	return refusal.ExitFailure
+	return apierror.ExitFailure
 }
 
 // partlyDone says that only part of a command's work was done.

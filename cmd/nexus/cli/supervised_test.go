@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
@@ -29,7 +29,7 @@ func TestCommand_EndsOnASignalWhileItsInputStalls(t *testing.T) {
 	var notes strings.Builder
 	work := t.TempDir()
 	code := Run(ctx, []string{"backup", "verify", "-", "--work-dir", work}, stalledInput{func() { cancel(errors.New("a signal")) }}, io.Discard, &notes)
-	if left, err := os.ReadDir(work); code != refusal.ExitFailure || !strings.Contains(notes.String(), "a signal") || err != nil || len(left) > 0 {
+	if left, err := os.ReadDir(work); code != apierror.ExitFailure || !strings.Contains(notes.String(), "a signal") || err != nil || len(left) > 0 {
 		t.Errorf("exit code %d, %s; left behind: %v (%v)", code, &notes, left, err)
 	}
 }

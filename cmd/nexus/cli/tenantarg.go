@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	apiclient "github.com/hivellm/nexus/api/client"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
@@ -33,7 +33,7 @@ func ambiguousTenant(argument, namedID string) error {
 
 func unknownTenant(argument string) error {
 	return &client.Problem{
-		Code: refusal.NotFound, Status: http.StatusNotFound, Detail: fmt.Sprintf("there is no tenant %q", argument),
+		Code: apierror.NotFound, Status: http.StatusNotFound, Detail: fmt.Sprintf("there is no tenant %q", argument),
 		Hint: `"nexus tenant ls" lists the tenants, and "nexus tenant create" creates one`,
 	}
 }

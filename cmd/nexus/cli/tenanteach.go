@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hivellm/nexus/api/apierror"
 	apiclient "github.com/hivellm/nexus/api/client"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/eachtenant"
@@ -133,7 +133,7 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 		unlisted = &partlyDone{describeLost(lost)}
 	}
 	tenants, err = f.apply(ctx, cluster, tenants)
-	if unlisted != nil && hasCode(err, refusal.NotFound) { // the tenant may be in the part that the list lacks
+	if unlisted != nil && hasCode(err, apierror.NotFound) { // the tenant may be in the part that the list lacks
 		return nil, unlisted
 	} else if err != nil {
 		return nil, errors.Join(err, unlisted)

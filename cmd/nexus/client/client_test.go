@@ -12,7 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -26,7 +26,7 @@ func node(t *testing.T, answer http.HandlerFunc) string {
 	return server.URL
 }
 
-func refusing(status int, code refusal.Code) http.HandlerFunc {
+func refusing(status int, code apierror.Code) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)
 		_ = json.NewEncoder(w).Encode(map[string]any{"code": code, "status": status, "detail": "d"})
@@ -52,7 +52,7 @@ func TestDo_TriesAddressesInTurn(t *testing.T) {
 		}
 		_, _ = w.Write([]byte("{}"))
 	})
-	c := dial(t, Options{Addresses: []string{"127.0.0.1:1", node(t, refusing(503, refusal.NoLeader)), good}, Key: tenancy.NewSecret("k")})
+	c := dial(t, Options{Addresses: []string{"127.0.0.1:1", node(t, refusing(503, apierror.NoLeader)), good}, Key: tenancy.NewSecret("k")})
 	if answer, err := c.Do(t.Context(), "POST", "/x", map[string]int{}); err != nil || string(answer) != "{}" || asked.Load() != 1 {
 		t.Errorf("got %q, %v after %d requests to the last node; want {} after 1", answer, err, asked.Load())
 	}
@@ -60,9 +60,9 @@ func TestDo_TriesAddressesInTurn(t *testing.T) {
 
 func TestDo_DoesNotRetryConflicts(t *testing.T) {
 	never := node(t, func(http.ResponseWriter, *http.Request) { t.Error("the request was sent to another node") })
-	c := dial(t, Options{Addresses: []string{node(t, refusing(409, refusal.Conflict)), never}})
+	c := dial(t, Options{Addresses: []string{node(t, refusing(409, apierror.Conflict)), never}})
 	var problem *Problem
-	if _, err := c.Do(t.Context(), "POST", "/x", nil); !errors.As(err, &problem) || problem.Exit() != refusal.ExitConflict {
+	if _, err := c.Do(t.Context(), "POST", "/x", nil); !errors.As(err, &problem) || problem.Exit() != apierror.ExitConflict {
 		t.Errorf("got %v, want a CONFLICT problem", err)
 	}
 }
@@ -85,7 +85,7 @@ func TestDo_RetriesWhileThereIsNoLeader(t *testing.T) {
 	var asked atomic.Int32
 	late := node(t, func(w http.ResponseWriter, r *http.Request) {
 		if asked.Add(1) < 3 {
-			refusing(503, refusal.NoLeader)(w, r)
+			refusing(503, apierror.NoLeader)(w, r)
 			return
 		}
 		_, _ = w.Write([]byte("{}"))
@@ -94,7 +94,7 @@ func TestDo_RetriesWhileThereIsNoLeader(t *testing.T) {
 		t.Errorf("with patience: got %v, want success after 3 requests", err)
 	}
 	var problem *Problem
-	if _, err := dial(t, Options{Addresses: []string{node(t, refusing(503, refusal.NoLeader))}}).Do(t.Context(), "POST", "/x", nil); !errors.As(err, &problem) || problem.Exit() != refusal.ExitUnavailable {
+	if _, err := dial(t, Options{Addresses: []string{node(t, refusing(503, apierror.NoLeader))}}).Do(t.Context(), "POST", "/x", nil); !errors.As(err, &problem) || problem.Exit() != apierror.ExitUnavailable {
 		t.Errorf("without patience: got %v, want a NO_LEADER problem", err)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	apiclient "github.com/hivellm/nexus/api/client"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -50,12 +50,12 @@ func CheckBatches(notifications []types.Notification) error {
 
 // Problem is an error response of the cluster, or an error of a command that has the exit code of one.
 type Problem struct {
-	Title    string       `json:"title"`
-	Status   int          `json:"status"`
-	Detail   string       `json:"detail"`
-	Instance string       `json:"instance"`
-	Code     refusal.Code `json:"code"`
-	Hint     string       `json:"hint"`
+	Title    string        `json:"title"`
+	Status   int           `json:"status"`
+	Detail   string        `json:"detail"`
+	Instance string        `json:"instance"`
+	Code     apierror.Code `json:"code"`
+	Hint     string        `json:"hint"`
 	Position *struct {
 		Line   int `json:"line"`
 		Column int `json:"column"`
@@ -115,10 +115,10 @@ func (w *wrapped) Unwrap() []error { return w.causes }
 
 func problemOf(e *apiclient.Error) *Problem {
 	if e.Status == http.StatusBadRequest && bytes.HasPrefix(e.Body, []byte("Client sent an HTTP request to an HTTPS server")) {
-		return &Problem{Status: e.Status, Code: refusal.BadRequest, Detail: "the node speaks TLS, and nothing was done",
+		return &Problem{Status: e.Status, Code: apierror.BadRequest, Detail: "the node speaks TLS, and nothing was done",
 			Hint: "use --addr " + strings.Replace(e.Endpoint, "http://", "https://", 1) + " with --ca-file or NEXUS_CA_FILE"}
 	}
-	p := &Problem{Title: e.Title, Status: e.Status, Detail: e.Detail, Instance: e.Instance, Code: refusal.Code(e.Code), Hint: e.Hint, Raw: e.Body}
+	p := &Problem{Title: e.Title, Status: e.Status, Detail: e.Detail, Instance: e.Instance, Code: apierror.Code(e.Code), Hint: e.Hint, Raw: e.Body}
 	if e.Position != nil {
 		p.Position = (*struct {
 			Line   int `json:"line"`
@@ -129,23 +129,23 @@ func problemOf(e *apiclient.Error) *Problem {
 	switch p.Code {
 	case "": // /ready responds with 503 and a body of its own; a proxy may respond with anything
 		p.Code = codeOf(e.Status)
-	case refusal.AuthenticationRequired:
+	case apierror.AuthenticationRequired:
 		p.Hint = missingKeyHint
 	}
 	return p
 }
 
 // codeOf returns the code for a response without one.
-func codeOf(status int) refusal.Code {
+func codeOf(status int) apierror.Code {
 	switch status {
 	case http.StatusUnauthorized:
-		return refusal.InvalidToken
+		return apierror.InvalidToken
 	case http.StatusNotFound:
-		return refusal.NotFound
+		return apierror.NotFound
 	case http.StatusServiceUnavailable:
-		return refusal.NotReady
+		return apierror.NotReady
 	}
-	return refusal.Internal
+	return apierror.Internal
 }
 
 // unreachableOf adds advice to errors about certificates.

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // ratePatience is how long a paced client repeats one request.
@@ -22,7 +22,7 @@ func (c *Client) Paced() *Client {
 // awaitRate waits for as long as an error asks, and reports whether the request that was first sent at began may be sent again.
 func awaitRate(ctx context.Context, err error, began time.Time) bool {
 	problem, ok := errors.AsType[*Problem](err)
-	if !ok || problem.Code != refusal.RateLimitExceeded {
+	if !ok || problem.Code != apierror.RateLimitExceeded {
 		return false
 	}
 	var details struct {

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -56,7 +56,7 @@ func ListTenants[T any](ctx context.Context, c *Client, id func(T) string) (tena
 		switch {
 		case err == nil:
 			tenants = append(tenants, moved)
-		case !refused || problem.Code != refusal.NotFound: // otherwise it was deleted
+		case !refused || problem.Code != apierror.NotFound: // otherwise it was deleted
 			unlisted = cmp.Or(unlisted, fmt.Errorf("the list lacks tenant %s, which is moving: %w", t.ID, err))
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/api/types"
@@ -121,7 +121,7 @@ func problemOf(err error) types.Problem {
 	if p, ok := errors.AsType[*client.Problem](err); ok {
 		return types.Problem{Status: p.Status, Code: types.Code(p.Code), Title: p.Title, Detail: p.Detail, Hint: p.Hint}
 	}
-	if e, ok := errors.AsType[*refusal.Error](err); ok {
+	if e, ok := errors.AsType[*apierror.Error](err); ok {
 		return types.Problem{Status: e.Traits().Status, Code: types.Code(e.Code), Title: e.Traits().Title, Detail: e.Detail, Hint: e.Hint}
 	}
 	if errors.As(err, new(*client.Unreachable)) || errors.As(err, new(*client.Interrupted)) {

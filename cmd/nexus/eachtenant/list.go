@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	apiclient "github.com/hivellm/nexus/api/client"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -154,7 +154,7 @@ func (l *list) compare(record types.MigrationRecord, r *Report) error {
 	}
 	plan, err := migration.NewRecord(entries, record.Importing).Plan(l.scripts, migration.Options{})
 	if misfit, ok := errors.AsType[*migration.Error](err); ok {
-		return &Failure{Code: types.Code(refusal.CodeOf(err)), Detail: refusal.Sentence(misfit.Message), Hint: misfit.Hint, Script: misfit.Script}
+		return &Failure{Code: types.Code(apierror.CodeOf(err)), Detail: apierror.Sentence(misfit.Message), Hint: misfit.Hint, Script: misfit.Script}
 	} else if err != nil {
 		return err
 	}

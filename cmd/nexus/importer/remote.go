@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
@@ -79,18 +79,18 @@ func (r *Remote) Write(ctx context.Context, s step.Step) (receipt step.Receipt, 
 	body := client.Message{Body: s.Data, Header: http.Header{"Content-Type": {step.MediaType}, "Idempotency-Key": {r.Key}}}
 	var problem *client.Problem
 	err = r.post(ctx, path, body, &receipt, func(err error) bool {
-		unknown := !errors.As(err, &problem) || problem.Code == refusal.UnknownOutcome || problem.Status >= http.StatusInternalServerError
+		unknown := !errors.As(err, &problem) || problem.Code == apierror.UnknownOutcome || problem.Status >= http.StatusInternalServerError
 		r.InDoubt = r.InDoubt || unknown
 		return unknown || tooFast(err)
 	})
 	if !errors.As(err, &problem) {
 		return receipt, err
 	}
-	refused := &refusal.Error{Code: problem.Code, Detail: problem.Detail, Hint: problem.Hint}
+	refused := &apierror.Error{Code: problem.Code, Detail: problem.Detail, Hint: problem.Hint}
 	if problem.Position != nil {
-		refused.Position = &refusal.Position{Line: problem.Position.Line}
+		refused.Position = &apierror.Position{Line: problem.Position.Line}
 	}
-	if refused.Code == refusal.IdempotencyMismatch {
+	if refused.Code == apierror.IdempotencyMismatch {
 		refused.Detail = "the files or options are not those with which this step was written, or the database was replaced since"
 		refused.Hint = "undo the change; or remove what was written, and use --restart"
 	}
@@ -99,7 +99,7 @@ func (r *Remote) Write(ctx context.Context, s step.Step) (receipt step.Receipt, 
 
 func tooFast(err error) bool {
 	var problem *client.Problem
-	return errors.As(err, &problem) && problem.Code == refusal.RateLimitExceeded
+	return errors.As(err, &problem) && problem.Code == apierror.RateLimitExceeded
 }
 
 func (r *Remote) post(ctx context.Context, path string, in, out any, again func(error) bool) error {

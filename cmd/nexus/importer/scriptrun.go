@@ -10,7 +10,7 @@ import (
 	"hash"
 	"net/http"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
@@ -138,7 +138,7 @@ func MayHaveWritten(err error) bool {
 	}
 	var more types.Problem
 	_ = json.Unmarshal(problem.Raw, &more) // an answer of a proxy has none
-	return more.Batches > 0 || problem.Code == refusal.UnknownOutcome || problem.Code == refusal.AnswerLost ||
+	return more.Batches > 0 || problem.Code == apierror.UnknownOutcome || problem.Code == apierror.AnswerLost ||
 		problem.Status >= http.StatusInternalServerError && problem.Status != http.StatusServiceUnavailable
 }
 
@@ -148,5 +148,5 @@ func isOwnFault(err error) bool {
 	if !answered {
 		return !errors.As(err, new(*client.Interrupted)) && !errors.As(err, new(*client.Unreachable)) && !errors.As(err, new(*ReplacedError))
 	}
-	return problem.Status == http.StatusBadRequest || problem.Code == refusal.ConstraintViolation || problem.Code == refusal.AlreadyExists
+	return problem.Status == http.StatusBadRequest || problem.Code == apierror.ConstraintViolation || problem.Code == apierror.AlreadyExists
 }

@@ -10,7 +10,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/cmd/nexus/shell"
@@ -105,7 +105,7 @@ func (w *Watch) write(ctx context.Context, name, transaction string, send SendSc
 		return send("")
 	}
 	refused := send(id)
-	if problem, ok := errors.AsType[*client.Problem](refused); !ok || problem.Code != refusal.Conflict {
+	if problem, ok := errors.AsType[*client.Problem](refused); !ok || problem.Code != apierror.Conflict {
 		return refused
 	}
 	if err := w.Check(ctx); err != nil {
@@ -151,7 +151,7 @@ func (w *Watch) Check(ctx context.Context) error {
 
 func (w *Watch) describe(ctx context.Context, name string) (now types.ImportTarget, found bool) {
 	now, err := (&Remote{Client: w.cluster, Database: name}).Describe(ctx)
-	if problem, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || problem.Code != refusal.NotFound) {
+	if problem, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || problem.Code != apierror.NotFound) {
 		fmt.Fprintln(w.notes, "note: could not check that the database is not replaced meanwhile:", err)
 	}
 	return now, err == nil

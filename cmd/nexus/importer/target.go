@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/tenancy"
@@ -30,7 +30,7 @@ func (r *Remote) Target(ctx context.Context) (*Target, error) {
 func (t *Target) Inspect(ctx context.Context, text string) ([]byte, error) {
 	row, err := t.Query(ctx, text)
 	if problem, ok := errors.AsType[*client.Problem](err); ok {
-		return nil, &refusal.Error{Code: problem.Code, Detail: problem.Detail, Hint: problem.Hint}
+		return nil, &apierror.Error{Code: problem.Code, Detail: problem.Detail, Hint: problem.Hint}
 	}
 	return row, err
 }
@@ -42,7 +42,7 @@ func (t *Target) IsNamed(ctx context.Context, name string) (bool, error) {
 	}
 	other := Remote{Client: t.Client, Database: name}
 	target, err := other.Describe(ctx)
-	if problem, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || problem.Code != refusal.NotFound) {
+	if problem, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || problem.Code != apierror.NotFound) {
 		return false, err
 	}
 	t.named[name] = target.Identity == t.Identity || target.Lineage == t.Lineage

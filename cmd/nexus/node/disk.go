@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/node/reclaim"
@@ -20,7 +20,7 @@ func (n *Node) watchDisk(c *config.Config) {
 // fatal ends the process.
 func (n *Node) fatal(reason string) {
 	n.logger.Error("fatal error, stopping the node", "reason", reason)
-	n.env.Exit(refusal.ExitFailure)
+	n.env.Exit(apierror.ExitFailure)
 }
 
 // diskWaiter is the reserve as the node's writers see it. A serving node waits for room on a full disk; a command that has

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/tenants"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
@@ -89,8 +89,8 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 			return rest.Open{Key: key, Everywhere: !c.AuthRequired}, nil
 		}
 	}
-	var refused *refusal.Error
-	if !errors.Is(err, fs.ErrNotExist) && !(errors.As(err, &refused) && refused.Code == refusal.InvalidToken) {
+	var refused *apierror.Error
+	if !errors.Is(err, fs.ErrNotExist) && !(errors.As(err, &refused) && refused.Code == apierror.InvalidToken) {
 		return rest.Open{}, err
 	}
 	made, err := service.Components().Keys.Create(ctx, operator, keys.Spec{Tenant: account.ID.String(), Name: StandaloneTenant, Functions: tenancy.EveryFunction()})

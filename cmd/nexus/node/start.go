@@ -14,10 +14,10 @@ import (
 	"github.com/hivellm/nexus/graph/phase"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/cmd/nexus/config"
@@ -92,7 +92,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 			waiter.command.Fail(fmt.Errorf("the node in %s cannot continue at index %d: %w", c.DataDir, index, err))
 		}
 		n.logger.Error("fatal error: the node cannot continue", "index", index, "error", err)
-		n.env.Exit(refusal.ExitFailure)
+		n.env.Exit(apierror.ExitFailure)
 	}
 	budget := memoryBudget(c)
 	n.env.LimitMemory(budget, n.logger)

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/input"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
 
@@ -100,7 +100,7 @@ func (s *Session) findDatabase(ctx context.Context, name string) error {
 
 func notAllowed(err error) bool {
 	problem, ok := errors.AsType[*client.Problem](err)
-	return ok && problem.Code == refusal.FunctionNotAllowed
+	return ok && problem.Code == apierror.FunctionNotAllowed
 }
 
 func (s *Session) checkDatabase() error {

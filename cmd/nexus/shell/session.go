@@ -9,8 +9,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/input"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/graph/cypher/migration"
 	"github.com/hivellm/nexus/graph/cypher/parse"
@@ -121,7 +121,7 @@ func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 		}
 		if err := s.Execute(ctx, statement); err != nil {
 			s.fail(fmt.Errorf("%s, line %d: %w", name, statement.Line, err))
-			if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == refusal.RateLimitExceeded || errors.Is(err, errNoRate) {
+			if problem, ok := errors.AsType[*client.Problem](err); ok && problem.Code == apierror.RateLimitExceeded || errors.Is(err, errNoRate) {
 				return fmt.Errorf("%w: the rest of %s was not run", errNoRate, name)
 			}
 			if strings.HasPrefix(statement.Text, "CALL "+migration.ExpectProcedure) { // it guards all that follows

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
@@ -85,7 +85,7 @@ func (s *Session) commit(ctx context.Context, _ string) error {
 // unknown reports whether a commit's error leaves its outcome open.
 func unknown(err error) bool {
 	var problem *client.Problem
-	return err != nil && (!errors.As(err, &problem) || problem.Code == refusal.UnknownOutcome || problem.Status == http.StatusServiceUnavailable)
+	return err != nil && (!errors.As(err, &problem) || problem.Code == apierror.UnknownOutcome || problem.Status == http.StatusServiceUnavailable)
 }
 
 func (s *Session) rollback(ctx context.Context, _ string) error {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
@@ -38,7 +38,7 @@ func createNamed(s step, c *cell, name string) {
 	if c.member {
 		arguments = append(arguments, "--cell", c.name)
 	}
-	s.at().doneIf(refusal.ExitConflict).must(arguments...)
+	s.at().doneIf(apierror.ExitConflict).must(arguments...)
 	if adopt(s.world, t); t.cell != c {
 		s.fail("command", "%s was created in %s, not in %s", t, t.cell, c)
 	}
@@ -151,7 +151,7 @@ func setStatus(w *world, t *tenant, status string) {
 		return
 	}
 	arguments := map[string][]string{model.Active: {"resume"}, model.Suspended: {"suspend"}, model.Deleted: {"delete", "--yes"}}[status]
-	w.at().doneIf(refusal.ExitNotFound).must(slices.Concat([]string{"tenant"}, arguments, []string{t.argument()})...)
+	w.at().doneIf(apierror.ExitNotFound).must(slices.Concat([]string{"tenant"}, arguments, []string{t.argument()})...)
 	if t.Status, t.announced = status, true; !w.disturbed() {
 		awaitAccount(w, t)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
@@ -203,7 +203,7 @@ func loseCell(s step) {
 	served := filter(s.tenantsIn(c), (*tenant).works)
 	for _, t := range served {
 		checkWithheld(s.world, t)
-		if t.user == "" && s.at().try("tenant", "create", t.serviceName, "--reuse-name").Exit != refusal.ExitConflict {
+		if t.user == "" && s.at().try("tenant", "create", t.serviceName, "--reuse-name").Exit != apierror.ExitConflict {
 			s.fail("name", "%s is lost, and its name is free", t)
 		}
 		if s.flag("imports") {

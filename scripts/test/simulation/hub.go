@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
@@ -161,7 +161,7 @@ func createUser(s step) {
 	in := decode[hubSession](s.world, s.hub.call("", "POST /api/auth/register", registration))
 	t.user = in.User.ID
 	if s.hub.published { // that hub announces no user
-		s.at().doneIf(refusal.ExitConflict).must("tenant", "create", t.user, "--user-id", t.user)
+		s.at().doneIf(apierror.ExitConflict).must("tenant", "create", t.user, "--user-id", t.user)
 		locate(s.world, t, t.user)
 		t.Keys = model.Keys{generatedKey(s.world, t, "first", false)}
 	} else {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
@@ -118,12 +118,12 @@ func endKey(s step) {
 	case key.Parent != "":
 		time.Sleep(time.Second)
 		parent := t.Keys[slices.IndexFunc(t.Keys, func(k model.Key) bool { return k.Name == key.Parent })]
-		s.at().as(parent.Text).doneIf(refusal.ExitNotFound).must("key", "revoke", "--derived", key.ID)
+		s.at().as(parent.Text).doneIf(apierror.ExitNotFound).must("key", "revoke", "--derived", key.ID)
 	case s.flag("rotate"):
 		t.Keys = rotate(s, s.at(), t.Keys, key)
 		return
 	case key.Temporary: // the first attempt may have deleted it
-		s.at().doneIf(refusal.ExitNotFound).must("key", "revoke", key.ID)
+		s.at().doneIf(apierror.ExitNotFound).must("key", "revoke", key.ID)
 	default:
 		s.must("key", "revoke", key.ID)
 	}

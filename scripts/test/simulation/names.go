@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
@@ -67,7 +67,7 @@ func reuseName(s step) {
 	}
 	if s.tokensHaveNames() && remembered && !s.disturbed() {
 		time.Sleep(spreadTime)
-		if result := s.at(c.hosts...).try("tenant", "create", name); result.Exit != refusal.ExitConflict {
+		if result := s.at(c.hosts...).try("tenant", "create", name); result.Exit != apierror.ExitConflict {
 			s.fail("name", "the tokens of %s have the name %s, and taking it ends with %s", former, name, result)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
@@ -21,7 +21,7 @@ func definePlan(s step) {
 	}
 	nodes := choose(s, "nodes", 10, 50, 5000)
 	if s.ownNodes == 0 {
-		s.at().doneIf(refusal.ExitConflict).must("plan", "create", ownPlan, "--from", "pro", "--max-nodes", strconv.Itoa(nodes))
+		s.at().doneIf(apierror.ExitConflict).must("plan", "create", ownPlan, "--from", "pro", "--max-nodes", strconv.Itoa(nodes))
 	} else {
 		s.must("plan", "set", ownPlan, "--max-nodes", strconv.Itoa(nodes))
 	}
@@ -38,7 +38,7 @@ func removePlan(s step) {
 	if !slices.ContainsFunc(decode[types.TenantList](s.world, s.must("tenant", "ls")).Tenants, func(t types.Tenant) bool { return t.Plan == ownPlan }) {
 		s.must("plan", "rm", ownPlan)
 		s.ownNodes = 0
-	} else if result := s.at().try("plan", "rm", ownPlan); result.Exit != refusal.ExitConflict {
+	} else if result := s.at().try("plan", "rm", ownPlan); result.Exit != apierror.ExitConflict {
 		s.fail("command", "a plan has tenants, and its removal gives %s", result)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 )
@@ -100,6 +100,6 @@ func discardRestore(s step) {
 
 func discardRestores(w *world, tenant string) {
 	for _, r := range decode[types.RestoreList](w, w.must("tenant", "restores", "ls", tenant)).Restores {
-		w.at().doneIf(refusal.ExitNotFound).must("tenant", "restores", "discard", tenant, fmt.Sprint(r.ID), "--yes")
+		w.at().doneIf(apierror.ExitNotFound).must("tenant", "restores", "discard", tenant, fmt.Sprint(r.ID), "--yes")
 	}
 }

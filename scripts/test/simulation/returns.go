@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
@@ -21,7 +21,7 @@ func bringBack(s step, t *tenant, arguments []string) {
 	at, event := choose(s, "interrupt", 0, 0, 1, 2, 3, 4, 6), choose(s, "event", "kill", "rival", "crash")
 	var first, rival site.Result
 	requests, crashed := 0, choose(s, "crashed", s.cells...)
-	switch rival.Exit = refusal.ExitFailure; {
+	switch rival.Exit = apierror.ExitFailure; {
 	case at > 0 && event == "kill":
 		first = s.at().interrupted(at).try(arguments...)
 	case at > 0:
@@ -44,7 +44,7 @@ func bringBack(s step, t *tenant, arguments []string) {
 	if first.Exit != 0 && rival.Exit != 0 {
 		listed := s.at().try("tenant", "show", argument)
 		again := s.at().try(arguments...)
-		if wasBack := listed.Exit == 0; again.Exit != 0 && !(again.Exit == refusal.ExitConflict && wasBack) || wasBack && again.Exit == 0 {
+		if wasBack := listed.Exit == 0; again.Exit != 0 && !(again.Exit == apierror.ExitConflict && wasBack) || wasBack && again.Exit == 0 {
 			s.fail("lost", "after an import of %s that ends with %s, looking it up ends with %s, and a repetition with %s", t, first, listed, again)
 		}
 	}
@@ -94,13 +94,13 @@ func returnTenant(s step) {
 	to, newKeys := choose(s, "cell", s.cells...), choose(s, "new_keys", false, false, true)
 	then, arguments := b.accounts[t], b.restoreCommand("--tenant", t.argument(), "--same-tenant", "--ignore-limits", "--reuse-name")
 	if raiseLevel(s.world); t.works() {
-		refuseImport(s.world, refusal.ExitConflict, t.name+" is served", arguments)
+		refuseImport(s.world, apierror.ExitConflict, t.name+" is served", arguments)
 		setStatus(s.world, t, model.Deleted)
 	}
 	name := b.facts[t].name
 	if b.kind == "moment" || s.bearerOf(name) != nil {
 		if b.kind != "moment" {
-			refuseImport(s.world, refusal.ExitConflict, "its name is taken", arguments)
+			refuseImport(s.world, apierror.ExitConflict, "its name is taken", arguments)
 		}
 		name = s.name("r")
 		arguments = append(arguments, "--name", name)
@@ -164,10 +164,10 @@ func importForeigner(s step) {
 	t.serviceName = choose(s, "name", append(s.usedNames(), t.name)...)
 	file := exportForeigner(s, t)
 	raiseLevel(s.world)
-	refuseImport(s.world, refusal.ExitNotFound, "the file is a stranger's", []string{"tenant", "import", file, "--replace"})
+	refuseImport(s.world, apierror.ExitNotFound, "the file is a stranger's", []string{"tenant", "import", file, "--replace"})
 	arguments := []string{"tenant", "import", file, "--same-tenant", "--reuse-name"}
 	if s.bearerOf(t.serviceName) != nil {
-		refuseImport(s.world, refusal.ExitConflict, "its name is taken", arguments)
+		refuseImport(s.world, apierror.ExitConflict, "its name is taken", arguments)
 		t.serviceName, arguments = t.name, append(arguments, "--name", t.name)
 	}
 	bringBack(s, t, arguments)
@@ -176,7 +176,7 @@ func importForeigner(s step) {
 	}
 	s.setName(t, t.serviceName)
 	t.Plan, s.tenants = s.current(t.Plan), append(s.tenants, t)
-	refuseImport(s.world, refusal.ExitConflict, t.name+" is here", []string{"tenant", "import", file, "--same-tenant", "--name", s.name("r")})
+	refuseImport(s.world, apierror.ExitConflict, t.name+" is here", []string{"tenant", "import", file, "--same-tenant", "--name", s.name("r")})
 	checkReturned(s.world, t)
 }
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/simulation/model"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
@@ -137,36 +137,36 @@ func (r *tenantRestore) restored(content model.Content) model.Content {
 // allows reports whether the command may have ended with its exit code.
 func (r *tenantRestore) allows(verb string, writes *writer) bool {
 	t, exit, creates := r.target, r.result.Exit, !r.flags.has("into", "replace")
-	if r.flags.has("cell") && (!r.cells[0].member || t != nil && t.cell.name != r.flags["cell"]) && exit == refusal.ExitNotFound {
+	if r.flags.has("cell") && (!r.cells[0].member || t != nil && t.cell.name != r.flags["cell"]) && exit == apierror.ExitNotFound {
 		return true // --cell names no cell, or one without the target
 	}
 	switch {
 	case r.flags.misused(r.backup, verb):
-		return exit == refusal.ExitUsage
+		return exit == apierror.ExitUsage
 	case creates && !r.flags.has("name") && r.source.Status == model.Deleted: // it may be meant to come back
-		return exit == refusal.ExitUsage
-	case creates && exit == refusal.ExitUsage: // no cell is like the one that it was deleted in
+		return exit == apierror.ExitUsage
+	case creates && exit == apierror.ExitUsage: // no cell is like the one that it was deleted in
 		return !r.flags.has("cell") && r.source.cell.dedicated && !slices.Contains(r.cells, r.source.cell)
-	case creates && exit == refusal.ExitConflict: // an earlier copy had the name
+	case creates && exit == apierror.ExitConflict: // an earlier copy had the name
 		return r.tokensHaveNames() && !r.flags.has("name", "reuse-name") && r.defaultNamed
-	case creates && exit == refusal.ExitQuota:
+	case creates && exit == apierror.ExitQuota:
 		plan := r.current(r.then.Plan)
 		return r.allow(lowerLimits, !r.flags.has("ignore-limits") && plan != r.then.Plan && r.then.Content.Nodes() > plan.Nodes)
 	case creates:
 		r.defaultNamed = r.defaultNamed || !r.flags.has("name")
 		return exit == 0
 	case t == nil: // the tenant to replace was deleted
-		return exit == refusal.ExitNotFound
+		return exit == apierror.ExitNotFound
 	case t.user != "" && r.source.user != "" && t.user != r.source.user:
-		return exit == refusal.ExitConflict
+		return exit == apierror.ExitConflict
 	case t != r.source && (t.user == "" || t.user != r.source.user) && !r.flags.has("from-other-tenant"):
-		return exit == refusal.ExitUsage
+		return exit == apierror.ExitUsage
 	case !r.flags.has("replace") && holdsItems(t):
-		return exit == refusal.ExitConflict
-	case exit == refusal.ExitConflict:
+		return exit == apierror.ExitConflict
+	case exit == apierror.ExitConflict:
 		return !r.flags.has("replace") && (r.allow(writtenMeanwhile, len(writes.acknowledged) > 0) ||
 			r.allow(capturingTarget, r.capturing && len(captureModes(r.world, t, r.next(r.hosts()))) > 0))
-	case exit == refusal.ExitQuota:
+	case exit == apierror.ExitQuota:
 		most := writes.applied(r.restored(t.Content), 0, len(writes.acknowledged))
 		return !r.flags.has("ignore-limits") && (most.Nodes() > t.Plan.Nodes || len(most) > t.Plan.Databases)
 	}

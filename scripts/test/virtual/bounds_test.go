@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/reserve"
@@ -64,7 +64,7 @@ func TestBounds_AnErrorHasABoundedText(t *testing.T) {
 	withShopper(t, 3, func(s shopper) {
 		for node := range s.Nodes {
 			answer := s.query(node, s.key, "CREATE (n) WITH n CALL apoc.util.validate(true, apoc.text.repeat('a', 2000000), []) RETURN n")
-			if expect(s.T, "a write with a long error", answer, refusal.QuerySemantic); len(answer.body) > 32<<10 {
+			if expect(s.T, "a write with a long error", answer, apierror.QuerySemantic); len(answer.body) > 32<<10 {
 				s.Errorf("the error has %d bytes", len(answer.body))
 			}
 		}
@@ -85,7 +85,7 @@ func TestBounds_ADeleteGoesWithoutEventsThatDoNotFit(t *testing.T) {
 		cursor := s.cursor()
 		free.Store(1 << 20)
 		time.Sleep(5 * time.Second)
-		expect(s.T, "an update with large events", s.query(0, s.key, "MATCH (d:Document) SET d.seen = 1"), refusal.Overloaded)
+		expect(s.T, "an update with large events", s.query(0, s.key, "MATCH (d:Document) SET d.seen = 1"), apierror.Overloaded)
 		s.run("MATCH (n:Note) DELETE n")
 		if events := s.eventsAfter(cursor, 0); len(events) != 1 {
 			s.Errorf("got %d events, want that of the small delete", len(events))
@@ -125,13 +125,13 @@ func TestBounds_AnUpdateNeedsRoomForTheRecordsThatItRewrites(t *testing.T) {
 		const updateAll, some = "MATCH (d:Document) SET d.seen = 1", "MATCH (d:Document) WITH d LIMIT 500 "
 		for _, step := range []struct {
 			text string
-			want refusal.Code
+			want apierror.Code
 		}{
-			{updateAll, refusal.Overloaded},
-			{"MATCH (d:Document) REMOVE d.seen", refusal.Overloaded},
-			{some + "UNWIND range(1, 130) AS i SET d.seen = i % 100", refusal.Overloaded}, // in parts
+			{updateAll, apierror.Overloaded},
+			{"MATCH (d:Document) REMOVE d.seen", apierror.Overloaded},
+			{some + "UNWIND range(1, 130) AS i SET d.seen = i % 100", apierror.Overloaded}, // in parts
 			{some + "SET d.seen = 2", ""},
-			{"MATCH (n:Large) SET n.body = replace(n.body, 'x', 'y')", refusal.Overloaded},
+			{"MATCH (n:Large) SET n.body = replace(n.body, 'x', 'y')", apierror.Overloaded},
 			{"MATCH (n:Large) SET n.seen = 1", ""},
 		} {
 			expect(s.T, step.text, s.query(0, s.key, step.text), step.want)
@@ -145,7 +145,7 @@ func TestBounds_AnUpdateNeedsRoomForTheRecordsThatItRewrites(t *testing.T) {
 			free[i].Store(16 << 10)
 		}
 		time.Sleep(5 * time.Second)
-		expect(s.T, "an update on tight disks", s.query(0, s.key, "MATCH (n:Large) SET n.seen = 2"), refusal.Overloaded)
+		expect(s.T, "an update on tight disks", s.query(0, s.key, "MATCH (n:Large) SET n.seen = 2"), apierror.Overloaded)
 		s.run(some+"REMOVE d.body", "MATCH (d:Document) DELETE d")
 	})
 }
@@ -154,7 +154,7 @@ func TestBounds_AWriteThatLeavesNothingNeedsRoomInTheLog(t *testing.T) {
 	withShopper(t, 1, func(s shopper) {
 		s.run(documents(20, 100_000), "UNWIND range(1, 5000) AS i CREATE ()-[:R]->()")
 		s.Nodes[0].SetDisk(s.T, reserve.Low)
-		expect(s.T, "documents that are created and deleted", s.query(0, s.key, documents(20, 100_000)+"-[:R]->(n) WITH n MATCH (n)<--(d) DETACH DELETE d, n"), refusal.Overloaded)
+		expect(s.T, "documents that are created and deleted", s.query(0, s.key, documents(20, 100_000)+"-[:R]->(n) WITH n MATCH (n)<--(d) DETACH DELETE d, n"), apierror.Overloaded)
 		s.run("MATCH ()-[r]->() DELETE r", "MATCH (n) DELETE n")
 	})
 }
@@ -302,7 +302,7 @@ func TestBounds_ASuspensionEndsAWaitForEvents(t *testing.T) {
 		s.run(capture("FULL"))
 		waiting, began := s.wait(0, s.cursor()), time.Now()
 		expect(s.T, "the suspension", s.send(0, s.OperatorKey, http.MethodPost, "/admin/tenants/"+s.id+"/suspend", nil), "")
-		if expect(s.T, "the reader", <-waiting, refusal.TenantSuspended); time.Since(began) > time.Second {
+		if expect(s.T, "the reader", <-waiting, apierror.TenantSuspended); time.Since(began) > time.Second {
 			s.Errorf("the reader has waited for %v", time.Since(began))
 		}
 	})
@@ -320,7 +320,7 @@ func TestBounds_ASuspensionEndsTheDecodingOfAMessage(t *testing.T) {
 		}
 		expect(s.T, "the suspension", s.send(0, s.OperatorKey, http.MethodPost, "/admin/tenants/"+s.id+"/suspend", nil), "")
 		time.Sleep(time.Second)
-		if err := load.Pace(); refusal.CodeOf(err) != refusal.TenantSuspended {
+		if err := load.Pace(); apierror.CodeOf(err) != apierror.TenantSuspended {
 			s.Errorf("got %v, want the suspension", err)
 		}
 	})
@@ -344,7 +344,7 @@ func TestBounds_ReplacedStatesHaveAnAllowance(t *testing.T) {
 			expect(s.T, "a second name", second, "")
 			return
 		}
-		if expect(s.T, "a second name", second, refusal.StorageQuotaExceeded); !strings.Contains(string(second.body), `"replaced_bytes"`) {
+		if expect(s.T, "a second name", second, apierror.StorageQuotaExceeded); !strings.Contains(string(second.body), `"replaced_bytes"`) {
 			s.Errorf("%s does not name the quota", second)
 		}
 		s.wantCount("USE second MATCH (d) RETURN count(d)", 6)
@@ -380,12 +380,12 @@ func TestBounds_AWriteInPartsIsJudgedByItsResult(t *testing.T) {
 		const rename = "MATCH (d:Document) SET d.text = d.body REMOVE d.body"
 		s.run(documents(100, 100_000))
 		s.setLimit("max_storage_bytes", 11_000_000)
-		expect(s.T, "a copy of a property", s.query(0, s.key, "MATCH (d:Document) SET d.text = d.body"), refusal.StorageQuotaExceeded)
+		expect(s.T, "a copy of a property", s.query(0, s.key, "MATCH (d:Document) SET d.text = d.body"), apierror.StorageQuotaExceeded)
 		if !bounded {
-			expect(s.T, "a rename", s.query(0, s.key, rename), refusal.StorageQuotaExceeded)
+			expect(s.T, "a rename", s.query(0, s.key, rename), apierror.StorageQuotaExceeded)
 			return
 		}
-		expect(s.T, "far too much on the way", s.query(0, s.key, documents(300, 100_000)+" WITH count(*) AS made MATCH (d:Document) DELETE d"), refusal.StorageQuotaExceeded)
+		expect(s.T, "far too much on the way", s.query(0, s.key, documents(300, 100_000)+" WITH count(*) AS made MATCH (d:Document) DELETE d"), apierror.StorageQuotaExceeded)
 		s.setLimit("max_storage_bytes", 1_000_000)
 		s.run(rename)
 		s.wantCount("MATCH (d:Document) RETURN count(d.text) - count(d.body)", 100)
@@ -408,8 +408,8 @@ func TestBounds_UsedUpWritesAllowErasingAndReaders(t *testing.T) {
 			return s.call(http.MethodPost, "/keys/derived", map[string]any{"name": "login", "allowed_functions": functions})
 		}
 		expect(s.T, "a key that reads", derive("cypher.read", "mcp.recall"), "")
-		expect(s.T, "a key that may write", derive("cypher.read", "mcp.execute_cypher"), refusal.QuotaExceeded)
-		expect(s.T, "a key with all permissions", derive(), refusal.QuotaExceeded)
+		expect(s.T, "a key that may write", derive("cypher.read", "mcp.execute_cypher"), apierror.QuotaExceeded)
+		expect(s.T, "a key with all permissions", derive(), apierror.QuotaExceeded)
 		if tool("remember", lesson) || !tool("forget", map[string]any{"scope": "ann", "everything": true}) {
 			s.Error("want only forget to work")
 		}

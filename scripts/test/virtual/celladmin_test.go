@@ -11,9 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -102,12 +102,12 @@ func TestCells_RefuseAClusterThatDoesNotFit(t *testing.T) {
 			s.operate(home, http.MethodPost, "/admin/cells", request).into(t, &token)
 			return c.send(0, c.OperatorKey, http.MethodPost, "/cluster/cell", types.CellToken{Token: token.Token})
 		}
-		expect(t, "a cell under another name", join(east, types.CellRequest{Name: "west", Replace: true}), refusal.Conflict)
+		expect(t, "a cell under another name", join(east, types.CellRequest{Name: "west", Replace: true}), apierror.Conflict)
 		west := s.add("west", home.StartBeside(t, 1))
 		invitation := west.send(0, west.OperatorKey, http.MethodPost, "/admin/cells", types.CellRequest{Name: "north"})
-		expect(t, "an invitation by a cluster that awaits its own", invitation, refusal.Conflict)
+		expect(t, "an invitation by a cluster that awaits its own", invitation, apierror.Conflict)
 		home.Links.Isolate(west.Nodes[0].Name)
-		expect(t, "without a way to the home", join(west, types.CellRequest{Name: "west"}), refusal.NotReady)
+		expect(t, "without a way to the home", join(west, types.CellRequest{Name: "west"}), apierror.NotReady)
 	})
 }
 
@@ -130,8 +130,8 @@ func TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest(t *testing.T) {
 				t.Errorf("by the %s: the other cell answers %s", wayNames[way], body)
 			}
 		}
-		c.want(home, caller{hubUser: hubUser{id: "00000009-0000-4000-8000-000000000000"}, way: byGateway}, "RETURN 1", refusal.InvalidToken)
-		c.want(home, caller{key: "hh_live_0123456789abcdef", way: byHubKey}, "RETURN 1", refusal.InvalidToken)
+		c.want(home, caller{hubUser: hubUser{id: "00000009-0000-4000-8000-000000000000"}, way: byGateway}, "RETURN 1", apierror.InvalidToken)
+		c.want(home, caller{key: "hh_live_0123456789abcdef", way: byHubKey}, "RETURN 1", apierror.InvalidToken)
 		time.Sleep(2 * time.Minute)
 		if got := hub.reportedNodes(t, users[0]); got != 1 || east.Figure("nexus_hub_reports_total") < 1 {
 			t.Errorf("the hub was told of %d nodes, want 1, by the tenant's cell", got)
@@ -146,7 +146,7 @@ func TestCells_PlaceAUserOfThePublishedHubAtItsFirstRequest(t *testing.T) {
 			t.Errorf("after a move, the hub was told of %d nodes, want 2", hub.reportedNodes(t, users[0]))
 		}
 		c.line.failWith(func(*http.Request) int { return http.StatusTooManyRequests })
-		c.want(home, c.callerOf(hub.newUsers(t, 1)[0], byGateway), "RETURN 1", refusal.NotReady)
+		c.want(home, c.callerOf(hub.newUsers(t, 1)[0], byGateway), "RETURN 1", apierror.NotReady)
 		if here, there := home.Machine.Registry().TenantCount(), east.Machine.Registry().TenantCount(); here != 1 || there != 1 {
 			t.Errorf("the home has %d tenants and the cell for their plan %d, want one each", here, there)
 		}

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -64,8 +64,8 @@ func (s *service) reuse(phase, how string, owner, holder, in *cell) {
 	former, resume := s.leaveCopy(name, phase, owner, holder)
 	defer time.Sleep(5 * time.Second)
 	defer resume()
-	expect(s.t, name+", while the name is in use", s.createUser(in, name, ""), refusal.AlreadyExists)
-	expect(s.t, name+", while the user is in use", s.createUser(in, "other", name), refusal.AlreadyExists)
+	expect(s.t, name+", while the name is in use", s.createUser(in, name, ""), apierror.AlreadyExists)
+	expect(s.t, name+", while the user is in use", s.createUser(in, "other", name), apierror.AlreadyExists)
 	if how == "renamed" {
 		expect(s.t, name, s.rename(owner, former, "former-"+name), "")
 	} else {
@@ -75,7 +75,7 @@ func (s *service) reuse(phase, how string, owner, holder, in *cell) {
 		s.t.Errorf("%s: the OAuth tokens of the name still lead to the copy", name)
 	}
 	created := s.createUser(in, name, map[string]string{"same-user": name}[how])
-	if how == "same-user" && in == holder && created.code == refusal.NotReady { // a cell stores one tenant for each user
+	if how == "same-user" && in == holder && created.code == apierror.NotReady { // a cell stores one tenant for each user
 		time.Sleep(2 * time.Second)
 		created = s.createUser(in, name, name)
 	}
@@ -106,9 +106,9 @@ func TestCells_AMovingTenantKeepsItsName(t *testing.T) {
 				for _, via := range s.cells {
 					lookups.Go(func() { s.says(via, "GET /admin/tenants?name=shop", "", `"id":"`+shop.ID+`"`) })
 				}
-				expect(t, step+": a new tenant", s.createUser(west, "shop", ""), refusal.AlreadyExists)
-				expect(t, step+": a rename in another cell", s.rename(west, wiki.ID, "shop"), refusal.AlreadyExists)
-				expect(t, step+": a rename in the home", s.rename(home, blog.ID, "shop"), refusal.AlreadyExists)
+				expect(t, step+": a new tenant", s.createUser(west, "shop", ""), apierror.AlreadyExists)
+				expect(t, step+": a rename in another cell", s.rename(west, wiki.ID, "shop"), apierror.AlreadyExists)
+				expect(t, step+": a rename in the home", s.rename(home, blog.ID, "shop"), apierror.AlreadyExists)
 				resume()
 				lookups.Wait()
 				s.settle(shop.ID)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -171,11 +171,11 @@ func (w *counting) ask(source, c *cell, at int, query map[string]any, header ...
 	switch {
 	case got.charged:
 		w.charged++
-	case got.status == 0, got.status >= 500, got.code == refusal.UnknownOutcome:
+	case got.status == 0, got.status >= 500, got.code == apierror.UnknownOutcome:
 		w.unanswered++ // the owner may have charged what the node in between has lost
 	}
 	if !got.ok() {
-		if got.status != 0 && got.status < 500 && got.status != http.StatusTooManyRequests && got.code != refusal.UnknownOutcome {
+		if got.status != 0 && got.status < 500 && got.status != http.StatusTooManyRequests && got.code != apierror.UnknownOutcome {
 			w.t.Errorf("%s at %s: %s", query["query"], c.Nodes[at].Name, got)
 		}
 		return r, false

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -28,7 +28,7 @@ func TestCells_ADrainTakesRetainedDataAlong(t *testing.T) {
 		resume := s.pauseAt("copied", func() { s.says(home, "PATCH /admin/cells/east", `{"labels":[],"draining":true}`, `^200`) })
 		time.Sleep(2 * time.Second)
 		s.says(home, "DELETE /admin/cells/east", "", `^409.*1 deleted users`)
-		expect(t, "a deleted user during its move", home.query(0, user.key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "a deleted user during its move", home.query(0, user.key, "RETURN 1"), apierror.InvalidToken)
 		resume()
 		time.Sleep(15 * time.Second)
 		s.says(home, "DELETE /admin/cells/east", "", `^204`)
@@ -39,7 +39,7 @@ func TestCells_ADrainTakesRetainedDataAlong(t *testing.T) {
 		if after, _ := home.Nodes[0].Machine.Holding(id); after.DeletedMs != before.DeletedMs || before.DeletedMs == 0 {
 			t.Errorf("the retention counts from %d, want %d", after.DeletedMs, before.DeletedMs)
 		}
-		expect(t, "a deleted user after its move", home.query(0, user.key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "a deleted user after its move", home.query(0, user.key, "RETURN 1"), apierror.InvalidToken)
 		s.hub.Change(user.id, `{"status":"active"}`)
 		time.Sleep(3 * time.Second)
 		if got := home.must(t, user.key, "MATCH (n) RETURN count(n)").Rows[0][0]; got != 2 {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
@@ -26,7 +26,7 @@ func (s *service) operatorKey(via *cell, functions ...string) (key types.Key) {
 	return key
 }
 
-func (s *service) expectEverywhere(what string, key types.Key, code refusal.Code) {
+func (s *service) expectEverywhere(what string, key types.Key, code apierror.Code) {
 	s.t.Helper()
 	time.Sleep(3 * time.Second)
 	for _, c := range s.cells {
@@ -43,7 +43,7 @@ func TestCells_AnOperatorKeyEndsEverywhere(t *testing.T) {
 		s.expectEverywhere("the successor", second, "")
 		s.expectEverywhere("a key in its grace period", first, "")
 		s.says(west, "POST /admin/keys/"+first.KeyID+"/revoke", "", `^200`)
-		s.expectEverywhere("a key that was revoked in its grace period", first, refusal.InvalidToken)
+		s.expectEverywhere("a key that was revoked in its grace period", first, apierror.InvalidToken)
 
 		earlier := home.copyOf(t)
 		home.Links.Isolate(home.Nodes[0].Name)
@@ -51,18 +51,18 @@ func TestCells_AnOperatorKeyEndsEverywhere(t *testing.T) {
 		s.says(east, "POST /admin/keys/"+second.KeyID+"/revoke", "", `^200`)
 		s.operate(east, http.MethodPost, "/admin/keys/"+local.KeyID+"/rotate", struct{}{}).into(t, &local)
 		home.Links.Heal(home.Nodes[0].Name)
-		s.expectEverywhere("a key that was revoked without the home", second, refusal.InvalidToken)
-		expect(t, "the successor of a cell's own key", home.send(0, local.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
+		s.expectEverywhere("a key that was revoked without the home", second, apierror.InvalidToken)
+		expect(t, "the successor of a cell's own key", home.send(0, local.Key, http.MethodGet, "/admin/keys", nil), apierror.InvalidToken)
 		home.recoverFrom(t, earlier)
-		s.expectEverywhere("a revoked key in the home's earlier state", second, refusal.InvalidToken)
+		s.expectEverywhere("a revoked key in the home's earlier state", second, apierror.InvalidToken)
 	})
 }
 
 func TestCells_AreAddedOnlyByWhoMayReadData(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, east *cell) {
 		narrow := s.operatorKey(home, "cluster.read", "cluster.write", "tenant.write")
-		expect(t, "add", east.send(0, narrow.Key, http.MethodPost, "/admin/cells", types.CellRequest{Name: "west"}), refusal.FunctionNotAllowed)
-		expect(t, "join", east.send(0, narrow.Key, http.MethodPost, "/cluster/cell", types.CellToken{Token: "nxc_"}), refusal.FunctionNotAllowed)
+		expect(t, "add", east.send(0, narrow.Key, http.MethodPost, "/admin/cells", types.CellRequest{Name: "west"}), apierror.FunctionNotAllowed)
+		expect(t, "join", east.send(0, narrow.Key, http.MethodPost, "/cluster/cell", types.CellToken{Token: "nxc_"}), apierror.FunctionNotAllowed)
 		for _, more := range []string{"backup", "key.write"} {
 			expect(t, more, east.send(0, s.operatorKey(home, "cluster.write", more).Key, http.MethodPost, "/admin/cells", types.CellRequest{Name: "west"}), "")
 		}
@@ -75,7 +75,7 @@ func TestCells_AskTheHubAboutNoUnknownKey(t *testing.T) {
 		c.AddCell(t, 1, "east")
 		before, _ := c.line.load()
 		for range 100 {
-			c.want(c.Nodes[0], caller{key: "hh_live_" + strings.Repeat("a", 40), way: byHubKey}, "RETURN 1", refusal.InvalidToken)
+			c.want(c.Nodes[0], caller{key: "hh_live_" + strings.Repeat("a", 40), way: byHubKey}, "RETURN 1", apierror.InvalidToken)
 		}
 		if calls, _ := c.line.load(); calls > before+1 { // the new cell probes its contact
 			t.Errorf("the hub was asked %d times", calls-before)

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/fsm/command"
 )
@@ -168,7 +168,7 @@ func TestCells_AMoveCutsNoBatchedWrite(t *testing.T) {
 			writers.Go(func() {
 				for began := time.Now(); east.Nodes[0].Machine.Registry().TenantCount() == 0; {
 					got := home.query(at, key.Key, fmt.Sprintf("UNWIND range(1, %d) AS i CALL (i) { CREATE () } IN TRANSACTIONS OF 1 ROWS", batches))
-					if !got.ok() && got.code != refusal.NotReady || time.Since(began) > 3*time.Minute {
+					if !got.ok() && got.code != apierror.NotReady || time.Since(began) > 3*time.Minute {
 						t.Errorf("after %v the tenant has not moved, and gets %s", time.Since(began), got)
 						return
 					} else if got.ok() {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // pauseAt calls begin, and returns when a move has reached a step. The move goes on after resume.
@@ -25,7 +25,7 @@ func (s *service) pauseAt(step string, begin func()) (resume func()) {
 }
 
 func TestCells_ASealedCopySurvivesTheLossOfItsSource(t *testing.T) {
-	for step, want := range map[string]refusal.Code{"copied": refusal.NotReady, "sealed": ""} {
+	for step, want := range map[string]apierror.Code{"copied": apierror.NotReady, "sealed": ""} {
 		withCells(t, func(t *testing.T, s *service, home, east *cell) {
 			shop, key := s.tenantIn(home, "shop", "eu")
 			home.must(t, key.Key, "CREATE ()")
@@ -75,7 +75,7 @@ func TestCells_AMoveToACellThatIsRemovedRollsBack(t *testing.T) {
 }
 
 func TestCells_AMoveNoticesChangedDatabases(t *testing.T) {
-	for statement, want := range map[string]refusal.Code{"DROP DATABASE old": refusal.NotFound, "CREATE DATABASE new": ""} {
+	for statement, want := range map[string]apierror.Code{"DROP DATABASE old": apierror.NotFound, "CREATE DATABASE new": ""} {
 		withCells(t, func(t *testing.T, s *service, home, east *cell) {
 			shop, key := s.tenantIn(home, "shop", "home")
 			home.must(t, key.Key, "CREATE DATABASE old")

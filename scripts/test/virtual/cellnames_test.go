@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -42,10 +42,10 @@ func TestCells_OnlyTakingANameNeedsTheHome(t *testing.T) {
 		blog, _ := s.createIn(east, "blog")
 		backup := east.copyOf(t)
 		home.kill(t, 0)
-		if got := s.rename(east, shop.ID, "store"); got.code != refusal.NotReady {
+		if got := s.rename(east, shop.ID, "store"); got.code != apierror.NotReady {
 			t.Errorf("a rename without the home: %s", got)
 		}
-		if got := s.operate(east, http.MethodPost, "/admin/keys/"+key.KeyID+"/revoke", nil); !got.ok() || east.query(0, key.Key, "RETURN 1").code != refusal.InvalidToken {
+		if got := s.operate(east, http.MethodPost, "/admin/keys/"+key.KeyID+"/revoke", nil); !got.ok() || east.query(0, key.Key, "RETURN 1").code != apierror.InvalidToken {
 			t.Errorf("a revocation without the home: %s", got)
 		}
 		if got := s.operate(east, http.MethodDelete, "/admin/tenants/"+blog.ID, nil); !got.ok() {
@@ -54,7 +54,7 @@ func TestCells_OnlyTakingANameNeedsTheHome(t *testing.T) {
 		home.restart(t, 0)
 		time.Sleep(5 * time.Second)
 		east.recoverFrom(t, backup)
-		if got := east.query(0, key.Key, "RETURN 1"); got.code != refusal.InvalidToken {
+		if got := east.query(0, key.Key, "RETURN 1"); got.code != apierror.InvalidToken {
 			t.Errorf("after the restore, the key gets %s", got)
 		}
 		s.wantDoctor("were deleted, moved or lost since its backup, of 1 tenant: "+blog.ID, true)
@@ -92,7 +92,7 @@ func TestCells_ARenameThatFailsFreesItsName(t *testing.T) {
 			shop, _ := s.createIn(east, "shop")
 			blog, _ := s.createIn(home, "blog")
 			release := home.Nodes[0].Gate.Hold()
-			if got := s.rename(east, shop.ID, "store"); got.code != refusal.NotReady {
+			if got := s.rename(east, shop.ID, "store"); got.code != apierror.NotReady {
 				t.Errorf("a rename that the home does not answer: %s", got)
 			}
 			if crashes {
@@ -101,10 +101,10 @@ func TestCells_ARenameThatFailsFreesItsName(t *testing.T) {
 			release()
 			if crashes {
 				time.Sleep(time.Second)
-				if got := s.rename(home, blog.ID, "store"); got.code != refusal.AlreadyExists {
+				if got := s.rename(home, blog.ID, "store"); got.code != apierror.AlreadyExists {
 					t.Errorf("while nobody knows whether the name was taken: %s", got)
 				}
-				if got := s.rename(home, blog.ID, "shop"); got.code != refusal.AlreadyExists {
+				if got := s.rename(home, blog.ID, "shop"); got.code != apierror.AlreadyExists {
 					t.Errorf("while nobody knows whether the old name was given up: %s", got)
 				}
 				east.restart(t, 0)

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -88,7 +88,7 @@ func TestCells_TheHomeWaitsForACellThatItLearnsOf(t *testing.T) {
 		west.must(t, key.Key, "CREATE ()")
 		west.Links.Isolate(west.Nodes[0].Name)
 		home.recoverFrom(t, earlier)
-		expect(t, "the old copy", home.query(0, key.Key, "CREATE ()"), refusal.NotReady)
+		expect(t, "the old copy", home.query(0, key.Key, "CREATE ()"), apierror.NotReady)
 		s.says(home, "GET /ready", "", `^503`)
 		west.Links.Heal(west.Nodes[0].Name)
 		time.Sleep(8 * time.Second)
@@ -142,9 +142,9 @@ func TestCells_ARecoveredCellKeepsACopyOfWhatARemovedCellHad(t *testing.T) {
 		s.says(home, "DELETE /admin/cells/west?force=true", "", `^204`)
 		s.cells = s.cells[:2]
 		east.recoverFrom(t, earlier)
-		expect(t, "the lost tenant", home.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+		expect(t, "the lost tenant", home.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 		cli.save("tenant", "export", "--cell", "east", "id:"+shop.ID)
-		wantNote(t, cli.imports(refusal.ExitConflict, export, "--same-tenant", "--cell", "east"), "diverged copy")
+		wantNote(t, cli.imports(apierror.ExitConflict, export, "--same-tenant", "--cell", "east"), "diverged copy")
 		cli.run(0, "cell", "discard", "east", shop.ID, "--yes")
 		cli.bringBack(export, "--cell", "east")
 		home.must(t, key.Key, "CREATE ()")
@@ -161,7 +161,7 @@ func TestCells_AReplacedClusterStopsServing(t *testing.T) {
 		s.rejoin(s.add("east", home.StartBeside(t, 1)))
 		east.Links.Heal(east.Nodes[0].Name)
 		time.Sleep(5 * time.Second)
-		expect(t, "the replaced cluster", east.query(0, key.Key, "CREATE ()"), refusal.NotReady)
+		expect(t, "the replaced cluster", east.query(0, key.Key, "CREATE ()"), apierror.NotReady)
 		s.says(home, "GET /cluster/doctor", "", "east has lost 1 tenant: "+shop.ID)
 		s.says(home, "DELETE /admin/cells/east", "", `^409.*has lost tenants`)
 		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^409.*lost`)
@@ -191,7 +191,7 @@ func TestCells_ARecoveredHomeBringsBackADiscardedTenant(t *testing.T) {
 		s.move(shop.ID, east)
 		east.recoverFrom(t, earlierEast)
 		for _, via := range s.cells {
-			expect(t, "the lost tenant", via.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+			expect(t, "the lost tenant", via.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 		}
 		s.says(home, "POST /admin/tenants/"+shop.ID+"/resolve", `{"action":"discard"}`, `^204`)
 		east.Links.Isolate(east.Nodes[0].Name) // or it would learn of the deletion again
@@ -240,7 +240,7 @@ func TestCells_ARecoveredHomeDoesNotServeItsOlderCopyOfALostTenant(t *testing.T)
 			if got := via.query(0, key.Key, "CREATE ()"); got.ok() {
 				t.Errorf("%s serves a tenant that east has lost: %s", via.name, got)
 			}
-			expect(t, "the user through "+via.name, via.query(0, ann.key, "CREATE ()"), refusal.NotReady)
+			expect(t, "the user through "+via.name, via.query(0, ann.key, "CREATE ()"), apierror.NotReady)
 		}
 		s.says(home, "GET /cluster/doctor", "", "east has lost 2 tenants: "+shop.ID)
 	})
@@ -273,7 +273,7 @@ func TestCells_ADiscardedTenantStaysDeletedAfterARecoveryOfTheHome(t *testing.T)
 		east.recoverFrom(t, earlierEast)
 		s.says(home, "POST /admin/tenants/"+shop.ID+"/resolve", `{"action":"discard"}`, `^204`)
 		home.recoverFrom(t, earlierHome)
-		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -316,9 +316,9 @@ func TestCells_ARecoveredCellTellsARecoveredHomeWhatItHadForgotten(t *testing.T)
 		east.recoverFrom(t, earlierEast)
 		home.recoverFrom(t, earlierHome)
 
-		expect(t, "the key of the deleted tenant", home.query(0, deletedKey.Key, "RETURN 1"), refusal.InvalidToken)
-		expect(t, "the key that was revoked in east", home.query(0, leftKey.Key, "RETURN 1"), refusal.InvalidToken)
-		expect(t, "the lost user", home.query(0, ann.key, "CREATE ()"), refusal.NotReady)
+		expect(t, "the key of the deleted tenant", home.query(0, deletedKey.Key, "RETURN 1"), apierror.InvalidToken)
+		expect(t, "the key that was revoked in east", home.query(0, leftKey.Key, "RETURN 1"), apierror.InvalidToken)
+		expect(t, "the lost user", home.query(0, ann.key, "CREATE ()"), apierror.NotReady)
 		s.says(home, "POST /admin/tenants", `{"name":"store"}`, `^(409|503)`)
 		s.says(home, "POST /admin/tenants", `{"name":"shop"}`, `^201`)
 		if revoked, final, err := home.Nodes[0].Machine.Directory().Revocation(tenancy.RouteOfKey(rotated.KeyID)); !revoked || final || err != nil {

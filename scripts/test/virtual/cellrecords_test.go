@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -43,7 +43,7 @@ func TestRecord_ADeletionAtARestoredHomeHolds(t *testing.T) {
 		s.rejoin(east)
 		time.Sleep(untilSilent)
 		for _, via := range s.cells {
-			expect(t, "its key through "+via.name, via.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+			expect(t, "its key through "+via.name, via.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 		}
 		written := cli.save("tenant", "export", "id:"+shop.ID, "--cell", "east")
 		cli.run(0, "cell", "discard", "east", shop.ID, "--yes")
@@ -69,7 +69,7 @@ func TestRecord_TheKeysThatAnImportHasEndedOutlastTheHome(t *testing.T) {
 		time.Sleep(untilSilent)
 		s.deleteTenant(shop.ID)
 		cli.imports(0, newer, "--same-tenant")
-		expect(t, "the leaked key", home.query(0, leaked.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the leaked key", home.query(0, leaked.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -81,9 +81,9 @@ func TestRevoke_EndsAKeyThatARestoreHasForgotten(t *testing.T) {
 		_, key := s.tenantIn(single, "shop", "")
 		export := cli.save("tenant", "export", "shop")
 		single.recoverFrom(t, earlier)
-		cli.run(refusal.ExitNotFound, "key", "revoke", key.KeyID)
+		cli.run(apierror.ExitNotFound, "key", "revoke", key.KeyID)
 		cli.imports(0, export, "--same-tenant")
-		expect(t, "the key", single.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the key", single.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -116,8 +116,8 @@ func TestRecord_ARestoredCellServesNoCopyFromBeforeAnImport(t *testing.T) {
 		cli.bringBack(export, "--cell", "east")
 		east.recoverFrom(t, earlier)
 		time.Sleep(untilSilent)
-		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), refusal.NotReady)
-		wantNote(t, cli.imports(refusal.ExitConflict, export, "--same-tenant"), "nexus cell discard")
+		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), apierror.NotReady)
+		wantNote(t, cli.imports(apierror.ExitConflict, export, "--same-tenant"), "nexus cell discard")
 		cli.save("tenant", "export", "id:"+shop.ID, "--cell", "east")
 		cli.run(0, "cell", "discard", "east", shop.ID, "--yes")
 		cli.bringBack(export)
@@ -131,8 +131,8 @@ func TestImport_UndoesNoLaterDeletion(t *testing.T) {
 			cli.bringBack(export, "--cell", "home")
 			s.deleteTenant(*key.TenantID)
 		})
-		wantNote(s.t, overtaken.imports(refusal.ExitConflict, export, "--same-tenant", "--cell", "east"), "since this import began")
-		expect(s.t, "its key", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		wantNote(s.t, overtaken.imports(apierror.ExitConflict, export, "--same-tenant", "--cell", "east"), "since this import began")
+		expect(s.t, "its key", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 		cli.bringBack(export, "--cell", "east")
 		s.wantNodes(key.Key, 1)
 	})
@@ -159,13 +159,13 @@ func TestRecord_ARestoreBringsNothingOfADeletedStayBack(t *testing.T) {
 				cells[stays[0]].recoverFrom(t, earlier)
 				time.Sleep(untilSilent)
 				if stays[0] == stays[2] {
-					expect(t, "the lost tenant", home.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+					expect(t, "the lost tenant", home.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 					cli.run(0, "cell", "discard", stays[0], shop.ID, "--yes")
 					cli.bringBack(export)
 				}
 				s.wantNodes(key.Key, 0)
 				for _, via := range s.cells {
-					expect(t, "the key of the first stay through "+via.name, via.query(0, ended.Key, "RETURN 1"), refusal.InvalidToken)
+					expect(t, "the key of the first stay through "+via.name, via.query(0, ended.Key, "RETURN 1"), apierror.InvalidToken)
 				}
 			})
 		})
@@ -195,7 +195,7 @@ func TestImport_ThatWasOvertakenAtAnyRequestUndoesNoDeletion(t *testing.T) {
 					if time.Sleep(untilSilent); !overtaken {
 						t.Fatalf("the import has sent no request to %s", request)
 					}
-					expect(t, "its key", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+					expect(t, "its key", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 				})
 			})
 		}
@@ -214,7 +214,7 @@ func TestDelete_OfALostTenantLeavesNeitherItNorItsDivergedCopy(t *testing.T) {
 		time.Sleep(untilSilent)
 		cli.run(0, "tenant", "delete", "id:"+shop.ID, "--yes")
 		time.Sleep(3 * time.Second)
-		cli.run(refusal.ExitNotFound, "cell", "discard", "east", shop.ID, "--yes")
+		cli.run(apierror.ExitNotFound, "cell", "discard", "east", shop.ID, "--yes")
 		cli.run(0, "tenant", "create", "shop")
 	})
 }
@@ -243,9 +243,9 @@ func TestRecord_KeepsTheKeysThatAreNewerThanABackup(t *testing.T) {
 				}
 				s.wantNodes(successor.Key, 0)
 				s.wantNodes(old.Key, 0)
-				expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+				expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), apierror.InvalidToken)
 				time.Sleep(5 * time.Minute)
-				expect(t, "the rotated key after its grace period", home.query(0, old.Key, "RETURN 1"), refusal.InvalidToken)
+				expect(t, "the rotated key after its grace period", home.query(0, old.Key, "RETURN 1"), apierror.InvalidToken)
 			})
 		})
 	}

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 )
 
@@ -50,7 +50,7 @@ func TestCells_ARecoveredCellGivesUpWhatHasMovedSince(t *testing.T) {
 
 				lost.Links.Isolate(lost.Nodes[0].Name)
 				lost.recoverFrom(t, earlier)
-				expect(t, "before the comparison", lost.query(0, leaves.Key, "RETURN 1"), refusal.NotReady)
+				expect(t, "before the comparison", lost.query(0, leaves.Key, "RETURN 1"), apierror.NotReady)
 				s.says(lost, "GET /cluster/doctor", "", name+` was restored and serves no tenant`)
 				s.says(lost, "GET /admin/cells", "", `"unconfirmed"`)
 				s.says(lost, "POST /admin/tenants", `{"name":"new"}`, `^503`)
@@ -58,10 +58,10 @@ func TestCells_ARecoveredCellGivesUpWhatHasMovedSince(t *testing.T) {
 
 				lost.Links.Heal(lost.Nodes[0].Name)
 				time.Sleep(untilSilent)
-				expect(t, "the copy from an earlier stay", lost.query(0, returns.Key, "RETURN 1"), refusal.NotReady)
+				expect(t, "the copy from an earlier stay", lost.query(0, returns.Key, "RETURN 1"), apierror.NotReady)
 				cli := commandLine{s: s, via: lost}
 				cli.run(0, "cell", "discard", name, returner.ID, "--yes")
-				cli.run(refusal.ExitNotFound, "cell", "discard", name, returner.ID, "--yes")
+				cli.run(apierror.ExitNotFound, "cell", "discard", name, returner.ID, "--yes")
 				cli.bringBack(export)
 				if s.settle(leaver.ID) != other || s.settle(returner.ID) != lost {
 					t.Error("a tenant is not where it last moved to")

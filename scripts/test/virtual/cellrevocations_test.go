@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -32,8 +32,8 @@ func TestCells_ACellsOwnOperatorKeyStaysRevoked(t *testing.T) {
 				time.Sleep(untilSilent)
 			}
 			east.recoverFrom(t, oldEast)
-			expect(t, "the revoked key", east.send(0, revoked.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
-			expect(t, "the rotated key", east.send(0, rotated.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
+			expect(t, "the revoked key", east.send(0, revoked.Key, http.MethodGet, "/admin/keys", nil), apierror.InvalidToken)
+			expect(t, "the rotated key", east.send(0, rotated.Key, http.MethodGet, "/admin/keys", nil), apierror.InvalidToken)
 			expect(t, "the other key", east.send(0, kept.Key, http.MethodGet, "/admin/keys", nil), "")
 		})
 	}
@@ -53,9 +53,9 @@ func TestCells_AFormerCellTellsARestoredHomeOfRevocations(t *testing.T) {
 		home.recoverFrom(t, oldHome)
 		time.Sleep(untilSilent)
 		s.acceptEarlierStay(home, returns.ID)
-		expect(t, "the key of a tenant that has returned", home.query(0, returnsKey.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the key of a tenant that has returned", home.query(0, returnsKey.Key, "RETURN 1"), apierror.InvalidToken)
 		cli.imports(0, export, "--same-tenant", "--cell", "home")
-		expect(t, "the imported key of a deleted tenant", home.query(0, deletedKey.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the imported key of a deleted tenant", home.query(0, deletedKey.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -95,7 +95,7 @@ func TestCells_TheLaterOfASuspensionAndAResumptionHolds(t *testing.T) {
 					s.acceptEarlierStay(owner, suspended.ID)
 					s.acceptEarlierStay(owner, resumed.ID)
 				}
-				expect(t, "the suspended tenant", owner.query(0, suspendedKey.Key, "RETURN 1"), refusal.TenantSuspended)
+				expect(t, "the suspended tenant", owner.query(0, suspendedKey.Key, "RETURN 1"), apierror.TenantSuspended)
 				expect(t, "the resumed tenant", owner.query(0, resumedKey.Key, "RETURN 1"), "")
 			})
 		})
@@ -117,7 +117,7 @@ func TestCells_ALostTenantComesBackWithItsLatestStatus(t *testing.T) {
 		time.Sleep(untilSilent)
 		cli.imports(0, export, "--same-tenant")
 		time.Sleep(untilSilent)
-		expect(t, "the imported tenant", home.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "the imported tenant", home.query(0, ann.key, "RETURN 1"), apierror.TenantSuspended)
 	})
 }
 
@@ -140,7 +140,7 @@ func TestCells_TheHubsEarlierResumptionDoesNotEndASuspension(t *testing.T) {
 		atHub(bob, "active")
 		east.Links.Heal(east.Nodes[0].Name)
 		time.Sleep(3 * untilSilent)
-		expect(t, "suspended by the operator", east.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "suspended by the operator", east.query(0, ann.key, "RETURN 1"), apierror.TenantSuspended)
 		expect(t, "resumed by the hub", east.query(0, bob.key, "RETURN 1"), "")
 		atHub(ann, "suspended")
 		atHub(ann, "active")
@@ -161,12 +161,12 @@ func TestCells_ARestoredCellSuspendsUsersWhileTheHubIsDown(t *testing.T) {
 		east.recoverFrom(t, oldEast)
 		<-time.After(untilSilent)
 		for _, u := range []*customer{ann, bob} {
-			expect(t, "without the hub", east.query(0, u.key, "RETURN 1"), refusal.TenantSuspended)
+			expect(t, "without the hub", east.query(0, u.key, "RETURN 1"), apierror.TenantSuspended)
 		}
 		s.hub.Faults(`{}`)
 		s.hub.Change(bob.id, `{"status":"active"}`)
 		<-time.After(2 * time.Minute)
-		expect(t, "still suspended", east.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "still suspended", east.query(0, ann.key, "RETURN 1"), apierror.TenantSuspended)
 		expect(t, "resumed", east.query(0, bob.key, "RETURN 1"), "")
 	})
 }
@@ -201,7 +201,7 @@ func TestCells_AnOperatorKeyThatTheHomeLacksEndsInAllCells(t *testing.T) {
 		time.Sleep(untilSilent)
 		s.post(east, "/admin/keys/"+revoked.KeyID+"/revoke", nil)
 		time.Sleep(untilSilent)
-		expect(t, "the revoked key", west.send(0, revoked.Key, http.MethodGet, "/admin/keys", nil), refusal.InvalidToken)
+		expect(t, "the revoked key", west.send(0, revoked.Key, http.MethodGet, "/admin/keys", nil), apierror.InvalidToken)
 		expect(t, "the other key", west.send(0, kept.Key, http.MethodGet, "/admin/keys", nil), "")
 	})
 }
@@ -224,7 +224,7 @@ func TestCells_ALostTenantAndItsRevocationsOutlastTheHome(t *testing.T) {
 			time.Sleep(untilSilent)
 			cli.bringBack(export)
 			s.wantNodes(kept.Key, 1)
-			expect(t, "the revoked key", east.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+			expect(t, "the revoked key", east.query(0, revoked.Key, "RETURN 1"), apierror.InvalidToken)
 			if _, lost := east.Leader(t).Machine.Registry().Cells().Lost(1); lost != 0 {
 				t.Errorf("the tenant is still lost")
 			}
@@ -238,9 +238,9 @@ func TestCells_AJoiningCellTakesWhatEndedAtTheRestoredHome(t *testing.T) {
 		s := newService(t, 1)
 		home := s.cells[0]
 		cli, ids, keys := commandLine{s: s, via: home}, map[string]string{}, map[string]types.Key{}
-		want := map[string]refusal.Code{
-			"untouched": "", "revoked": refusal.InvalidToken, "written": refusal.InvalidToken, "suspended": refusal.TenantSuspended, "resumed": "",
-			"resumed-last": refusal.TenantSuspended, // the cell that resumes it does not know of the home's suspension
+		want := map[string]apierror.Code{
+			"untouched": "", "revoked": apierror.InvalidToken, "written": apierror.InvalidToken, "suspended": apierror.TenantSuspended, "resumed": "",
+			"resumed-last": apierror.TenantSuspended, // the cell that resumes it does not know of the home's suspension
 		}
 		for name := range want {
 			tenant, key := s.tenantIn(home, name, "")

@@ -14,9 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/seed"
 )
@@ -116,7 +116,7 @@ func (c *cell) has(node string) bool {
 // response is the answer to a request.
 type response struct {
 	status  int // 0 if the node was down, or died meanwhile
-	code    refusal.Code
+	code    apierror.Code
 	charged bool
 	body    []byte
 	header  http.Header
@@ -157,7 +157,7 @@ func (c *cell) send(at int, key, method, path string, in any, header ...string) 
 	if d.ServeHTTP(got, request); ctx.Err() != nil {
 		return r
 	}
-	var problem struct{ Code refusal.Code }
+	var problem struct{ Code apierror.Code }
 	_ = json.Unmarshal(got.Body.Bytes(), &problem) // only problems have a code
 	var requests, writes int
 	_, _ = fmt.Sscanf(got.Header().Get("X-Nexus-Cost"), "requests=%d, writes=%d", &requests, &writes) // others are free

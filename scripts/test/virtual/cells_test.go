@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -25,7 +25,7 @@ func withCells(t *testing.T, test func(t *testing.T, s *service, home, east *cel
 	})
 }
 
-func expect(t *testing.T, what string, got response, code refusal.Code) {
+func expect(t *testing.T, what string, got response, code apierror.Code) {
 	t.Helper()
 	if got.code != code || got.status == 0 {
 		t.Errorf("%s: got %s, want %q", what, got, code)
@@ -55,7 +55,7 @@ func TestCells_ASingleClusterBecomesTheHome(t *testing.T) {
 		if n := east.Nodes[0].Machine.Registry().TenantCount(); n != 0 {
 			t.Errorf("the new cell has created %d of the hub's users again", n)
 		}
-		expect(t, "a name of the home's", s.operate(east, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "made", Cell: "east"}), refusal.AlreadyExists)
+		expect(t, "a name of the home's", s.operate(east, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "made", Cell: "east"}), apierror.AlreadyExists)
 		s.move(old.tenant, east)
 		s.move(made.ID, east)
 		if got := home.must(t, old.key, "MATCH (o:Old) RETURN count(o)"); got.Rows[0][0] != 1 || !east.has(got.Node) {
@@ -86,7 +86,7 @@ func TestCells_Placement(t *testing.T) {
 				t.Errorf("the label %s gave cell %q", label, tenant.Cell)
 			}
 		}
-		expect(t, "an unknown label", s.operate(home, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "x", Cell: "mars"}), refusal.NotFound)
+		expect(t, "an unknown label", s.operate(home, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "x", Cell: "mars"}), apierror.NotFound)
 		var list types.TenantList
 		if s.operate(home, http.MethodGet, "/admin/tenants", nil, types.HeaderCell, "vip").into(t, &list); len(list.Tenants) != 2 || !slices.Equal(list.OtherCells, []string{"home", "east"}) {
 			t.Errorf("got %+v for the tenants of vip", list)
@@ -111,7 +111,7 @@ func TestCells_WhatAMoveCarries(t *testing.T) {
 		expect(t, "in a transaction", east.send(0, k, http.MethodPost, "/tx/"+tx.ID, map[string]any{"query": "CREATE (:Open)"}), "")
 
 		s.move(tenant.ID, east)
-		expect(t, "the commit of an open transaction", east.send(0, k, http.MethodPost, "/tx/"+tx.ID+"/commit", nil), refusal.Conflict)
+		expect(t, "the commit of an open transaction", east.send(0, k, http.MethodPost, "/tx/"+tx.ID+"/commit", nil), apierror.Conflict)
 		if again := home.must(t, k, once, "Idempotency-Key", "k1"); !again.Replayed || home.must(t, k, "MATCH (n:Once|Open) RETURN count(n)").Rows[0][0] != 1 {
 			t.Errorf("a repeated write gave %+v", again)
 		}
@@ -121,7 +121,7 @@ func TestCells_WhatAMoveCarries(t *testing.T) {
 		if next := home.must(t, k, once); next.Rows[0][0] <= first.Rows[0][0] {
 			t.Errorf("a new node has the id %v after %v", next.Rows, first.Rows)
 		}
-		expect(t, "the constraint", home.query(0, k, "CREATE (:Person {id: 7})"), refusal.ConstraintViolation)
+		expect(t, "the constraint", home.query(0, k, "CREATE (:Person {id: 7})"), apierror.ConstraintViolation)
 		expect(t, "the other database", home.send(0, k, http.MethodPost, "/cypher", map[string]any{"query": "RETURN 1", "database": "sales"}), "")
 		expect(t, "an old bookmark", home.send(0, k, http.MethodPost, "/cypher", map[string]any{"query": "RETURN 1", "bookmark": first.Bookmark}), "")
 		call := home.send(0, k, http.MethodPost, "/cypher", map[string]any{"query": "RETURN size($big)", "parameters": map[string]any{"big": strings.Repeat("x", 1<<20)}})
@@ -129,7 +129,7 @@ func TestCells_WhatAMoveCarries(t *testing.T) {
 			t.Error("the source still has the tenant")
 		}
 		expect(t, "delete", s.operate(home, http.MethodDelete, "/admin/tenants/"+tenant.ID, nil), "")
-		expect(t, "the key of a deleted tenant", home.query(0, k, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the key of a deleted tenant", home.query(0, k, "RETURN 1"), apierror.InvalidToken)
 		if again, _ := s.tenantIn(home, "shop", "home"); again.ID == tenant.ID {
 			t.Error("an id was given out twice")
 		}
@@ -154,9 +154,9 @@ func TestCells_TheMonthlyLimitHoldsAcrossMoves(t *testing.T) {
 						switch got := c.query(at, u.key, "CREATE (:Row)"); {
 						case got.ok():
 							admitted.Add(1)
-						case got.code == refusal.QuotaExceeded:
+						case got.code == apierror.QuotaExceeded:
 							refused++
-						case got.code == refusal.RateLimitExceeded && admitted.Load() > limit*9/10: // other nodes have the last units
+						case got.code == apierror.RateLimitExceeded && admitted.Load() > limit*9/10: // other nodes have the last units
 						default:
 							t.Errorf("got %s", got)
 							return
@@ -202,8 +202,8 @@ func TestCells_WithoutTheHome(t *testing.T) {
 		var second types.Key
 		s.operate(east, http.MethodPost, "/admin/keys", types.KeyRequest{Name: "second", TenantID: tenant.ID}).into(t, &second)
 		east.must(t, second.Key, "RETURN 1")
-		expect(t, "a tenant of the home", east.query(0, homes.Key, "RETURN 1"), refusal.NotReady)
-		expect(t, "a new tenant", s.operate(east, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "new"}), refusal.NotReady)
+		expect(t, "a tenant of the home", east.query(0, homes.Key, "RETURN 1"), apierror.NotReady)
+		expect(t, "a new tenant", s.operate(east, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "new"}), apierror.NotReady)
 		expect(t, "a move", s.operate(east, http.MethodPost, "/admin/tenants/"+tenant.ID+"/move", types.MoveRequest{To: "west"}), "")
 		id, token := s.hub.User("late@example.org", "free")
 		_, late := s.hub.Key(token, "")
@@ -239,10 +239,10 @@ func TestCells_DrainAndRemove(t *testing.T) {
 			keys = append(keys, key.Key)
 		}
 		drain := types.CellChange{Draining: new(true)}
-		expect(t, "a drain without another cell in the region", s.operate(home, http.MethodPatch, "/admin/cells/east", drain), refusal.Conflict)
-		expect(t, "remove an open cell", s.operate(home, http.MethodDelete, "/admin/cells/east", nil), refusal.Conflict)
-		expect(t, "remove the home", s.operate(home, http.MethodDelete, "/admin/cells/home?force=true", nil), refusal.Conflict)
-		expect(t, "leave", s.operate(east, http.MethodDelete, "/cluster/cell", nil), refusal.Conflict)
+		expect(t, "a drain without another cell in the region", s.operate(home, http.MethodPatch, "/admin/cells/east", drain), apierror.Conflict)
+		expect(t, "remove an open cell", s.operate(home, http.MethodDelete, "/admin/cells/east", nil), apierror.Conflict)
+		expect(t, "remove the home", s.operate(home, http.MethodDelete, "/admin/cells/home?force=true", nil), apierror.Conflict)
+		expect(t, "leave", s.operate(east, http.MethodDelete, "/cluster/cell", nil), apierror.Conflict)
 		s.addCell("tokyo", "asia")
 		time.Sleep(5 * time.Second)
 		expect(t, "drain the only cell of a region, which is empty", s.operate(home, http.MethodPatch, "/admin/cells/tokyo", drain), "")
@@ -256,7 +256,7 @@ func TestCells_DrainAndRemove(t *testing.T) {
 			if got := home.must(t, key, "RETURN 1"); !paris.has(got.Node) {
 				t.Errorf("a tenant of the region is on %s", got.Node)
 			}
-			expect(t, "at the cluster that has left", east.query(0, key, "RETURN 1"), refusal.InvalidToken)
+			expect(t, "at the cluster that has left", east.query(0, key, "RETURN 1"), apierror.InvalidToken)
 		}
 	})
 }
@@ -271,23 +271,23 @@ func TestCells_Joining(t *testing.T) {
 			return c.send(0, c.OperatorKey, http.MethodPost, "/cluster/cell", token)
 		}
 		a, b := s.add("a", home.StartBeside(t, 1)), s.add("b", home.StartBeside(t, 1))
-		expect(t, "a tenant before the join", a.send(0, a.OperatorKey, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "x"}), refusal.Conflict)
-		expect(t, "a name in use", s.operate(home, http.MethodPost, "/admin/cells", types.CellRequest{Name: "east"}), refusal.AlreadyExists)
-		expect(t, "a bad name", s.operate(home, http.MethodPost, "/admin/cells", types.CellRequest{Name: "East Side"}), refusal.BadRequest)
+		expect(t, "a tenant before the join", a.send(0, a.OperatorKey, http.MethodPost, "/admin/tenants", types.TenantRequest{Name: "x"}), apierror.Conflict)
+		expect(t, "a name in use", s.operate(home, http.MethodPost, "/admin/cells", types.CellRequest{Name: "east"}), apierror.AlreadyExists)
+		expect(t, "a bad name", s.operate(home, http.MethodPost, "/admin/cells", types.CellRequest{Name: "East Side"}), apierror.BadRequest)
 		token := invite("a")
-		expect(t, "half a token", join(a, types.CellToken{Token: token.Token[:100]}), refusal.BadRequest)
-		expect(t, "the home itself", join(home, token), refusal.Conflict)
-		expect(t, "another cell", join(east, token), refusal.Conflict)
+		expect(t, "half a token", join(a, types.CellToken{Token: token.Token[:100]}), apierror.BadRequest)
+		expect(t, "the home itself", join(home, token), apierror.Conflict)
+		expect(t, "another cell", join(east, token), apierror.Conflict)
 		expect(t, "join", join(a, token), "")
 		expect(t, "join again", join(a, token), "")
-		expect(t, "a used token", join(b, token), refusal.NotFound)
+		expect(t, "a used token", join(b, token), apierror.NotFound)
 		if token = invite("b"); cluster.Full() {
 			time.Sleep(61 * time.Minute)
 		} else {
 			invite("b")
 		}
-		expect(t, "an old or a replaced token", join(b, token), refusal.NotFound)
-		expect(t, "the home's operator at a stranger", s.operate(b, http.MethodGet, "/admin/cells", nil), refusal.InvalidToken)
-		expect(t, "a cell's operator at the home", home.send(0, a.OperatorKey, http.MethodGet, "/admin/cells", nil), refusal.InvalidToken)
+		expect(t, "an old or a replaced token", join(b, token), apierror.NotFound)
+		expect(t, "the home's operator at a stranger", s.operate(b, http.MethodGet, "/admin/cells", nil), apierror.InvalidToken)
+		expect(t, "a cell's operator at the home", home.send(0, a.OperatorKey, http.MethodGet, "/admin/cells", nil), apierror.InvalidToken)
 	})
 }

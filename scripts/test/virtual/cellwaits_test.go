@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/restores"
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -41,7 +41,7 @@ func TestCells_TheTargetOfAnUnreportedMoveIsAwaited(t *testing.T) {
 					east.recoverFrom(t, earlier)
 					east.Links.Heal(east.Nodes[0].Name)
 					time.Sleep(untilSilent)
-					expect(t, "the source's old copy", east.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+					expect(t, "the source's old copy", east.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 					west.healSoon()
 				} else {
 					s.says(home, "DELETE /admin/cells/east?force=true", "", `^204`)
@@ -49,7 +49,7 @@ func TestCells_TheTargetOfAnUnreportedMoveIsAwaited(t *testing.T) {
 					time.Sleep(untilSilent)
 					s.says(home, "DELETE /admin/tenants/"+shop.ID, "", `^503.*Cell west may have`)
 					west.healSoon()
-					cli.imports(refusal.ExitConflict, export, "--same-tenant", "--cell", "home")
+					cli.imports(apierror.ExitConflict, export, "--same-tenant", "--cell", "home")
 				}
 				time.Sleep(untilSilent)
 				s.wantNodes(key.Key, 1)
@@ -67,7 +67,7 @@ func TestImport_WaitsForTheCellsOfARestoredHome(t *testing.T) {
 		east.isolate()
 		home.recoverFrom(s.t, earlier)
 		east.healSoon()
-		wantNote(s.t, cli.imports(refusal.ExitConflict, export, "--same-tenant", "--cell", "home"), "until every cell has reported")
+		wantNote(s.t, cli.imports(apierror.ExitConflict, export, "--same-tenant", "--cell", "home"), "until every cell has reported")
 		s.wantNodes(key.Key, 2)
 	})
 }
@@ -79,7 +79,7 @@ func TestRevoke_OfADeletedTenantsKeyNeedsTheHome(t *testing.T) {
 		time.Sleep(untilSilent)
 		cli.bringBack(export, "--cell", "home")
 		revocation := s.operate(east, http.MethodPost, "/admin/keys/"+key.KeyID+"/revoke", nil, types.HeaderCell, "east")
-		expect(s.t, "a revocation in the former cell, which cannot end the key", revocation, refusal.NotReady)
+		expect(s.t, "a revocation in the former cell, which cannot end the key", revocation, apierror.NotReady)
 		home.must(s.t, key.Key, "RETURN 1")
 	})
 }
@@ -94,7 +94,7 @@ func TestImport_IsNotAdmittedBeforeItsLastPiece(t *testing.T) {
 				r.Body, request = io.NopCloser(bytes.NewReader(body)), succeeded(restores.DecodeTenantImport(body))
 			} else if request != nil && strings.HasSuffix(r.URL.Path, "/import") {
 				early := restores.Completion{Restore: restores.ID{Tenant: *key.TenantID, Set: node.Machine.Registry().Imports()[0].Set.ID}, Request: *request}
-				if _, err := node.Service.Components().Restores.Admit(r.Context(), home.Operator(s.t, node), early); refusal.CodeOf(err) != refusal.BadRequest {
+				if _, err := node.Service.Components().Restores.Admit(r.Context(), home.Operator(s.t, node), early); apierror.CodeOf(err) != apierror.BadRequest {
 					s.t.Errorf("got %v, want that the import is incomplete", err)
 				}
 				request = nil
@@ -114,7 +114,7 @@ func TestRestore_OfATargetServesNoHalfCopy(t *testing.T) {
 		s.settle(shop.ID)
 		east.recoverFrom(t, during)
 		time.Sleep(untilSilent)
-		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+		expect(t, "its key", home.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 		s.says(home, "GET /cluster/doctor", "", `east has lost 1 tenant: `+shop.ID)
 	})
 }
@@ -150,9 +150,9 @@ func TestCells_ALostTenantIsShownWithItsNameAndItsKeys(t *testing.T) {
 			cli, empty := commandLine{s: s, via: home}, east.copyOf(t)
 			shop, key := s.tenantIn(home, "shop", "east")
 			s.lose(east, givenUp, empty)
-			_, notes := cli.run(refusal.ExitNotFound, "tenant", "show", "id:"+shop.ID)
+			_, notes := cli.run(apierror.ExitNotFound, "tenant", "show", "id:"+shop.ID)
 			wantNote(t, notes, `("shop") is lost`)
-			_, notes = cli.run(refusal.ExitConflict, "tenant", "show", "shop")
+			_, notes = cli.run(apierror.ExitConflict, "tenant", "show", "shop")
 			wantNote(t, notes, "id:"+shop.ID)
 			listed, _ := cli.run(0, "key", "ls", "--tenant", "id:"+shop.ID)
 			wantNote(t, string(listed), key.KeyID)

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -41,7 +41,7 @@ func (s shopper) eventsAfter(cursor string, limit int64) (events []types.Change)
 
 func (s shopper) wantGap(what, cursor string) {
 	s.Helper()
-	expect(s.T, what, s.call(http.MethodPost, "/changes", types.ChangesRequest{After: cursor}), refusal.CursorInvalid)
+	expect(s.T, what, s.call(http.MethodPost, "/changes", types.ChangesRequest{After: cursor}), apierror.CursorInvalid)
 }
 
 // storedEvents counts the records of the default database in the store of the first node.
@@ -118,7 +118,7 @@ func TestChanges_Selectors(t *testing.T) {
 
 func TestChanges_ACursorHoldsInOneStreamOnly(t *testing.T) {
 	withShopper(t, 1, func(s shopper) {
-		expect(s.T, "without capture", s.call(http.MethodPost, "/changes", types.ChangesRequest{After: types.AfterNow}), refusal.CaptureOff)
+		expect(s.T, "without capture", s.call(http.MethodPost, "/changes", types.ChangesRequest{After: types.AfterNow}), apierror.CaptureOff)
 		other := s.neighbour("other")
 		other.run(capture("FULL"))
 		s.run(capture("FULL"))
@@ -138,7 +138,7 @@ func TestChanges_ACursorHoldsInOneStreamOnly(t *testing.T) {
 		beforeOff := s.cursor()
 		s.run("ALTER DATABASE neo4j REMOVE OPTION txLogEnrichment", "ALTER DATABASE missing IF EXISTS SET OPTION txLogEnrichment 'FULL'")
 		s.wantGap("while capture is off", beforeOff)
-		s.wantSaid("CALL db.cdc.current()", string(refusal.CaptureOff))
+		s.wantSaid("CALL db.cdc.current()", string(apierror.CaptureOff))
 		s.run(capture("FULL"))
 		if s.wantGap("after it was off", beforeOff); s.storedEvents() != 0 {
 			s.Errorf("%d events are left", s.storedEvents())
@@ -258,15 +258,15 @@ func TestChanges_AWaitIsBoundedAndAuthorizedAgain(t *testing.T) {
 		for range 64 {
 			waiting = append(waiting, reader.wait(0, cursor))
 		}
-		expect(s.T, "one more", <-reader.wait(0, cursor), refusal.Overloaded)
+		expect(s.T, "one more", <-reader.wait(0, cursor), apierror.Overloaded)
 		expect(s.T, "the revocation", s.send(0, s.OperatorKey, http.MethodPost, "/admin/keys/"+issued.KeyID+"/revoke", nil), "")
 		s.run("CREATE ()")
 		for _, answered := range waiting {
-			expect(s.T, "the revoked key", <-answered, refusal.InvalidToken)
+			expect(s.T, "the revoked key", <-answered, apierror.InvalidToken)
 		}
 		s.send(0, s.OperatorKey, http.MethodPost, "/admin/keys", map[string]any{"tenant_id": s.id, "name": "narrow", "allowed_functions": []string{"cypher.read", "schema.write"}}).into(s.T, &issued)
 		for _, text := range []string{"CALL db.cdc.current()", "CALL db.cdc.query('" + cursor + "')", capture("OFF"), "CALL db.cdc.setMode('OFF')"} {
-			expect(s.T, text, s.query(0, issued.Key, text), refusal.FunctionNotAllowed)
+			expect(s.T, text, s.query(0, issued.Key, text), apierror.FunctionNotAllowed)
 		}
 	})
 }
@@ -335,7 +335,7 @@ func TestChanges_AreListedForAllTenants(t *testing.T) {
 		if s.run("CREATE ()"); !slices.Equal(<-listed, []string{"shop true"}) {
 			s.Error("the wait does not end with the write")
 		}
-		expect(s.T, "a tenant's key", s.call(http.MethodGet, "/admin/changes", nil), refusal.FunctionNotAllowed)
+		expect(s.T, "a tenant's key", s.call(http.MethodGet, "/admin/changes", nil), apierror.FunctionNotAllowed)
 	})
 }
 
@@ -418,7 +418,7 @@ func TestChanges_AMigrationChecksThePermissionToSwitchFirst(t *testing.T) {
 		body := map[string]any{"tenant_id": s.id, "name": "deploy", "allowed_functions": []string{"cypher.read", "cypher.write", "schema.read", "schema.write"}}
 		s.send(0, s.OperatorKey, http.MethodPost, "/admin/keys", body).into(s.T, &issued)
 		request := types.MigrationRequest{Scripts: []types.MigrationScript{{Name: "1", Text: "CREATE (); CALL db.cdc.setMode('FULL')"}}}
-		expect(s.T, "the migration", s.send(0, issued.Key, http.MethodPost, "/migrations", request), refusal.FunctionNotAllowed)
+		expect(s.T, "the migration", s.send(0, issued.Key, http.MethodPost, "/migrations", request), apierror.FunctionNotAllowed)
 		s.wantCount(countNodes, 0)
 	})
 }

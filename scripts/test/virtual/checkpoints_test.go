@@ -14,8 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -84,7 +84,7 @@ func TestCheckpoint_AReplacementIsNeverRepeated(t *testing.T) {
 		expect(s.T, "the replacement", s.call(http.MethodPost, "/databases", replace), "")
 		s.wantSaid("CREATE ()", "dropped, replaced or restored", "Idempotency-Key", "job")
 		s.run("CREATE (), ()")
-		expect(s.T, "its repetition", s.call(http.MethodPost, "/databases", replace), refusal.Conflict)
+		expect(s.T, "its repetition", s.call(http.MethodPost, "/databases", replace), apierror.Conflict)
 		s.wantCount(countNodes, 2)
 	})
 }
@@ -129,7 +129,7 @@ func TestDatabaseCommands_HonourAnIdempotencyKey(t *testing.T) {
 			}
 			s.must(s.T, s.key, drop, "Idempotency-Key", "drop"+key)
 			s.wantCount("USE a "+countNodes, 0)
-			s.wantSaid("DROP DATABASE a", string(refusal.IdempotencyMismatch), "Idempotency-Key", key)
+			s.wantSaid("DROP DATABASE a", string(apierror.IdempotencyMismatch), "Idempotency-Key", key)
 			s.run(drop)
 		}
 	})
@@ -139,13 +139,13 @@ func TestDatabaseCommands_RefuseWrongNamesAlsoWithAKey(t *testing.T) {
 	withShopper(t, 1, func(s shopper) {
 		s.run("CREATE DATABASE a")
 		for text, want := range map[string]string{
-			"CREATE DATABASE a": string(refusal.AlreadyExists), "CREATE DATABASE a AS COPY OF neo4j": string(refusal.AlreadyExists),
+			"CREATE DATABASE a": string(apierror.AlreadyExists), "CREATE DATABASE a AS COPY OF neo4j": string(apierror.AlreadyExists),
 			"DROP DATABASE b": "does not exist", "DROP DATABASE neo4j": "cannot be deleted", "CREATE DATABASE b AS COPY OF b": "a copy of itself",
 		} {
 			s.wantSaid(text, want)
 			s.wantSaid(text, want, "Idempotency-Key", "k") // a refusal is not recorded
 		}
-		expect(s.T, "a replacement by nothing", s.call(http.MethodPost, "/databases", map[string]any{"name": "a", "replace": "1"}), refusal.BadRequest)
+		expect(s.T, "a replacement by nothing", s.call(http.MethodPost, "/databases", map[string]any{"name": "a", "replace": "1"}), apierror.BadRequest)
 	})
 }
 
@@ -185,8 +185,8 @@ func TestCheckpoint_IsBilledOnlyIfItBegins(t *testing.T) {
 		s.run("UNWIND range(1, 25000) AS i CREATE ()")
 		for i, c := range []struct {
 			limit, used uint64
-			code        refusal.Code
-		}{{4, 2, refusal.QuotaExceeded}, {6, 6, ""}} {
+			code        apierror.Code
+		}{{4, 2, apierror.QuotaExceeded}, {6, 6, ""}} {
 			s.setLimit("writes_per_month", int(c.limit))
 			expect(s.T, "the copy", s.query(0, s.key, setCheckpoint), c.code)
 			var usage types.Usage
@@ -207,8 +207,8 @@ func TestCheckpoint_OpenWorkOutlivesTwoReplacements(t *testing.T) {
 		go func() { waiter <- s.query(0, s.key, "MATCH (a:A) SET a.v = a.v + 10") }()
 		synctest.Wait()
 		s.run(goBack, goBack)
-		expect(s.T, "the commit", s.call(http.MethodPost, "/tx/"+tx.ID+"/commit", nil), refusal.Conflict)
-		expect(s.T, "the waiting write, which the second replacement would discard", <-waiter, refusal.Conflict)
+		expect(s.T, "the commit", s.call(http.MethodPost, "/tx/"+tx.ID+"/commit", nil), apierror.Conflict)
+		expect(s.T, "the waiting write, which the second replacement would discard", <-waiter, apierror.Conflict)
 	})
 }
 
@@ -326,7 +326,7 @@ func TestCheckpoint_AReplacementRefusesTheWritesThatItWouldDiscard(t *testing.T)
 			client.Go(func() { s.query(via, s.key, goBack) })
 			time.Sleep(100 * time.Millisecond)
 			for node := range s.Nodes {
-				expect(s.T, "a write during the replacement", s.query(node, s.key, "CREATE (:Late)"), refusal.Conflict)
+				expect(s.T, "a write during the replacement", s.query(node, s.key, "CREATE (:Late)"), apierror.Conflict)
 			}
 			client.Wait()
 			s.run("CREATE (:Afterwards)")
@@ -372,8 +372,8 @@ func TestCheckpoint_ARetryIsNotToldThatItsRunningCopyHasFailed(t *testing.T) {
 		var first sync.WaitGroup
 		first.Go(func() { expect(s.T, "the copy", s.query(0, s.key, setCheckpoint, "Idempotency-Key", "k"), "") })
 		time.Sleep(500 * time.Millisecond)
-		expect(s.T, "its retry", s.query(1, s.key, setCheckpoint, "Idempotency-Key", "k"), refusal.UnknownOutcome)
-		expect(s.T, "another copy", s.query(1, s.key, setCheckpoint, "Idempotency-Key", "other"), refusal.Conflict)
+		expect(s.T, "its retry", s.query(1, s.key, setCheckpoint, "Idempotency-Key", "k"), apierror.UnknownOutcome)
+		expect(s.T, "another copy", s.query(1, s.key, setCheckpoint, "Idempotency-Key", "other"), apierror.Conflict)
 		first.Wait()
 		s.wantSaid(setCheckpoint, `"replayed":true`, "Idempotency-Key", "k")
 	}, func(o *apitest.Options) {

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -44,10 +44,10 @@ func TestCypher_TheSettingFollowsItsTenant(t *testing.T) {
 		set := func(cypher string) response {
 			return s.operate(east, http.MethodPatch, "/admin/tenants/"+shop.ID, map[string]any{"cypher": cypher})
 		}
-		if got := set("memgraph"); got.code != refusal.BadRequest {
+		if got := set("memgraph"); got.code != apierror.BadRequest {
 			t.Errorf("an unknown value: %s", got)
 		}
-		if got := set("neo4j"); got.code != refusal.Conflict || !set("nexus").ok() {
+		if got := set("neo4j"); got.code != apierror.Conflict || !set("nexus").ok() {
 			t.Errorf("with nodes, the other value gets %s, or the present one is refused", got)
 		}
 		home.must(t, key.Key, "MATCH (n) DELETE n")
@@ -59,7 +59,7 @@ func TestCypher_TheSettingFollowsItsTenant(t *testing.T) {
 		home.wantCypher(t, neighbour.Key, tenancy.CypherNexus)
 		s.move(shop.ID, east)
 		east.wantCypher(t, key.Key, tenancy.CypherNeo4j)
-		if got := set("nexus"); got.code != refusal.Conflict {
+		if got := set("nexus"); got.code != apierror.Conflict {
 			t.Errorf("with nodes in another cell: %s", got)
 		}
 	})
@@ -170,7 +170,7 @@ func TestIsolation_TheSettingFollowsItsTenant(t *testing.T) {
 		if set(map[string]any{"cypher": "neo4j"}).into(t, &shop); shop.Isolation != "read-committed" || !east.readsAgain(t, key.Key) || !home.readsAgain(t, customer.key) {
 			t.Errorf("the tenant shows %q, or a transaction has kept its version", shop.Isolation)
 		}
-		if got := set(map[string]any{"isolation": "snapshot"}); got.code != refusal.BadRequest {
+		if got := set(map[string]any{"isolation": "snapshot"}); got.code != apierror.BadRequest {
 			t.Errorf("an unknown value: %s", got)
 		}
 		if set(map[string]any{"isolation": "serializable"}).into(t, &shop); shop.Cypher != "neo4j" || east.readsAgain(t, key.Key) {
@@ -185,7 +185,7 @@ func TestCypher_KeepsItsFormUntilTheUpgradeIsFinalized(t *testing.T) {
 		var shop types.Tenant
 		s.operate(s.cells[0], http.MethodPost, "/admin/tenants", map[string]any{"name": "shop"}).into(t, &shop)
 		s.operate(s.cells[0], http.MethodPatch, "/admin/tenants/"+shop.ID, map[string]any{"cypher": "nexus"}).into(t, &shop)
-		if got := s.operate(s.cells[0], http.MethodPatch, "/admin/tenants/"+shop.ID, map[string]any{"cypher": "neo4j"}); got.code != refusal.Conflict {
+		if got := s.operate(s.cells[0], http.MethodPatch, "/admin/tenants/"+shop.ID, map[string]any{"cypher": "neo4j"}); got.code != apierror.Conflict {
 			t.Errorf("got %s, want a conflict", got)
 		}
 	})

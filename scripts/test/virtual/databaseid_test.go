@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -21,7 +21,7 @@ func TestRestore_ChangesTheIDsOfDatabases(t *testing.T) {
 			<-time.After(untilSilent)
 			east.must(t, ann.key, "CREATE (:Customer)")
 			erase := map[string]string{"query": "MATCH (n) DELETE n", "database_id": seen.DatabaseID}
-			expect(t, "a change by an id from before the restore", east.send(0, ann.key, http.MethodPost, "/cypher", erase), refusal.Conflict)
+			expect(t, "a change by an id from before the restore", east.send(0, ann.key, http.MethodPost, "/cypher", erase), apierror.Conflict)
 			earlier = east.copyOf(t)
 		}
 	})

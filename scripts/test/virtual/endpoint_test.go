@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest"
 )
 
@@ -40,8 +40,8 @@ func (d *endpoint) close() {
 
 // answer is the response to a query.
 type answer struct {
-	code    refusal.Code // "" for success
-	charged bool         // counted towards the month
+	code    apierror.Code // "" for success
+	charged bool          // counted towards the month
 }
 
 // ask sends a query like a client.
@@ -58,7 +58,7 @@ func (d *endpoint) ask(t *testing.T, key string, query map[string]any) (a answer
 	got := httptest.NewRecorder()
 	d.ServeHTTP(got, request)
 	if got.Code != http.StatusOK {
-		var problem struct{ Code refusal.Code }
+		var problem struct{ Code apierror.Code }
 		if err := json.Unmarshal(got.Body.Bytes(), &problem); err != nil || problem.Code == "" {
 			t.Errorf("got status %d with body %q, want a problem with a code (%v)", got.Code, got.Body, err)
 		}

@@ -11,9 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/bulk"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/api/types"
 )
@@ -113,7 +113,7 @@ func TestExpiry_RefusesRulesThatWouldSurprise(t *testing.T) {
 		s.run("DROP INDEX sessions", sessionRule("P2D"), again("PT48H"))
 		s.wantSaid(again("P3D"), "expires after P2D")
 		s.wantSaid("DROP CONSTRAINT seen", "drop that index first")
-		s.wantSaid("CREATE (:Session {seen: timestamp()})", string(refusal.ConstraintViolation))
+		s.wantSaid("CREATE (:Session {seen: timestamp()})", string(apierror.ConstraintViolation))
 		time.Sleep(expiryLag)
 		s.wantCount(countSessions, 1)
 		s.run("DROP INDEX sessions", strings.Replace(sessionRule("PT1H"), "}}", ", `expiry.deleteOverdue`: true}}", 1))
@@ -139,7 +139,7 @@ func TestExpiry_ACommittedRenewalWins(t *testing.T) {
 					expect(s.T, "the commit", committed, "")
 					s.wantCount(countSessions, 1)
 				} else {
-					expect(s.T, "the commit", committed, refusal.Conflict)
+					expect(s.T, "the commit", committed, apierror.Conflict)
 					s.wantCount(countSessions, 0)
 				}
 			})
@@ -286,7 +286,7 @@ func TestExpiry_AtTheLimitsOfAPlan(t *testing.T) {
 		s.run("CALL db.expiry.resume()")
 		time.Sleep(expiryLag)
 		s.wantCount(countSessions, 0)
-		s.wantSaid("CREATE ()", string(refusal.QuotaExceeded))
+		s.wantSaid("CREATE ()", string(apierror.QuotaExceeded))
 		s.run("CALL db.expiry.pause()")
 	})
 }
@@ -344,10 +344,10 @@ func TestExpiry_ANewRuleConflictsWithOverdueDataOfOthers(t *testing.T) {
 	for _, isolation := range []string{"serializable", "read-committed"} {
 		for _, c := range []struct {
 			name, written, then string
-			code                refusal.Code
+			code                apierror.Code
 		}{
-			{"at the commit", "datetime() - duration('P1D')", "", refusal.Conflict},
-			{"at a later statement", "datetime() - duration('P1D')", "CREATE INDEX FOR (a:A) ON a.k", refusal.Conflict},
+			{"at the commit", "datetime() - duration('P1D')", "", apierror.Conflict},
+			{"at a later statement", "datetime() - duration('P1D')", "CREATE INDEX FOR (a:A) ON a.k", apierror.Conflict},
 			{"not with fresh data", "datetime()", "", ""},
 		} {
 			t.Run(isolation+"/"+c.name, func(t *testing.T) {
@@ -378,11 +378,11 @@ func TestExpiry_ATransactionConflictsIfWhatItHasSeenChanges(t *testing.T) {
 	)
 	for _, c := range []struct {
 		first, other, then string
-		code               refusal.Code
+		code               apierror.Code
 	}{
-		{status, old, resume, refusal.Conflict},
-		{status, resume, old, refusal.Conflict},
-		{pause, resume, "RETURN 1", refusal.Conflict},
+		{status, old, resume, apierror.Conflict},
+		{status, resume, old, apierror.Conflict},
+		{pause, resume, "RETURN 1", apierror.Conflict},
 		{status, fresh, resume, ""},
 	} {
 		withShopper(t, 1, func(s shopper) {
@@ -416,7 +416,7 @@ func TestLimits_ATenantAboveALoweredLimitOfWritesStillReads(t *testing.T) {
 		for range 50 {
 			s.wantCount("MATCH (n) RETURN count(n)", 3)
 		}
-		s.wantSaid("CREATE ()", string(refusal.QuotaExceeded))
+		s.wantSaid("CREATE ()", string(apierror.QuotaExceeded))
 	})
 }
 

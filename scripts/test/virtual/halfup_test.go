@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/scripts/test/seed"
@@ -34,11 +34,11 @@ type user struct {
 	id, token string
 
 	mu      sync.Mutex
-	keys    []string     // guarded by mu
-	now     refusal.Code // guarded by mu: the expected code of a query
-	before  refusal.Code // guarded by mu: the same before the last change
-	told    time.Time    // guarded by mu: when a node accepted the event of that change; zero before
-	charged uint64       // guarded by mu
+	keys    []string      // guarded by mu
+	now     apierror.Code // guarded by mu: the expected code of a query
+	before  apierror.Code // guarded by mu: the same before the last change
+	told    time.Time     // guarded by mu: when a node accepted the event of that change; zero before
+	charged uint64        // guarded by mu
 }
 
 // halfUp is a cluster whose hub is up half of the time.
@@ -126,20 +126,20 @@ func (h *halfUp) changeUser(u *user) {
 	was := u.now
 	u.mu.Unlock()
 	switch {
-	case was == refusal.TenantSuspended:
+	case was == apierror.TenantSuspended:
 		h.change(u, `{"status":"active"}`, "")
-	case was == refusal.QuotaExceeded:
+	case was == apierror.QuotaExceeded:
 		h.change(u, `{"quota":{"requests_per_month":null}}`, "")
 	case h.random.IntN(3) == 0:
-		h.change(u, `{"status":"suspended"}`, refusal.TenantSuspended)
+		h.change(u, `{"status":"suspended"}`, apierror.TenantSuspended)
 	case h.random.IntN(2) == 0:
-		h.change(u, `{"quota":{"requests_per_month":0}}`, refusal.QuotaExceeded)
+		h.change(u, `{"quota":{"requests_per_month":0}}`, apierror.QuotaExceeded)
 	default:
 		h.newKey(u)
 	}
 }
 
-func (h *halfUp) change(u *user, patch string, answered refusal.Code) {
+func (h *halfUp) change(u *user, patch string, answered apierror.Code) {
 	u.mu.Lock()
 	u.now, u.before, u.told = answered, u.now, time.Time{}
 	u.mu.Unlock()

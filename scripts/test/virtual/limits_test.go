@@ -11,8 +11,8 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/scripts/test/seed"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -130,7 +130,7 @@ func (w *limited) useMonth(random *rand.Rand, at int, key string, length time.Du
 			w.charged++
 			w.mu.Unlock()
 		}
-		if heard && got.code == refusal.QuotaExceeded && isClosed(well) {
+		if heard && got.code == apierror.QuotaExceeded && isClosed(well) {
 			return
 		}
 	}

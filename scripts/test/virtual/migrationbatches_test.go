@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -37,6 +37,6 @@ func TestMigrations_EndWhenTheDatabaseIsReplacedBeforeTheFirstBatch(t *testing.T
 		go func() { waiter <- s.call(http.MethodPost, "/migrations", types.MigrationRequest{Scripts: list}) }()
 		synctest.Wait()
 		s.run(goBack)
-		expect(s.T, "the batch with the ids of the replaced database", <-waiter, refusal.Conflict)
+		expect(s.T, "the batch with the ids of the replaced database", <-waiter, apierror.Conflict)
 	})
 }

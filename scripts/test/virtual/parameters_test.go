@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 func TestQueryParameters_AWrongOneIsNamed(t *testing.T) {
@@ -16,7 +16,7 @@ func TestQueryParameters_AWrongOneIsNamed(t *testing.T) {
 			{s.OperatorKey, http.MethodGet, "/admin/top/queries?limit=100000", "limit"},
 			{s.key, http.MethodPost, "/ingest?format=csv&delimiter=;", "%3B"},
 		} {
-			if r := s.send(0, c.key, c.method, c.path, nil); r.code != refusal.BadRequest || !strings.Contains(string(r.body), c.want) {
+			if r := s.send(0, c.key, c.method, c.path, nil); r.code != apierror.BadRequest || !strings.Contains(string(r.body), c.want) {
 				s.Errorf("%s: got %s, want an error that names %s", c.path, r, c.want)
 			}
 		}

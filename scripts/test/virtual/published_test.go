@@ -10,10 +10,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/cluster"
 	"github.com/hivellm/nexus/tenancy"
@@ -34,7 +34,7 @@ func TestPublished_AUsersLife(t *testing.T) {
 			hub.setMaxNodes(t, u, quota)
 			who := c.callerOf(u, way)
 			c.want(follower, who, fmt.Sprintf("UNWIND range(1, %d) AS i CREATE (:A)", quota), "")
-			c.want(follower, who, createNode, refusal.StorageQuotaExceeded)
+			c.want(follower, who, createNode, apierror.StorageQuotaExceeded)
 			hub.upgrade(t, u)
 			callers = append(callers, who)
 		}
@@ -75,7 +75,7 @@ func TestPublished_AUsersLife(t *testing.T) {
 		c.refreshed(follower, callers...)
 		for _, who := range callers {
 			for _, n := range c.Nodes {
-				c.want(n, who, "RETURN 1", refusal.TenantSuspended)
+				c.want(n, who, "RETURN 1", apierror.TenantSuspended)
 			}
 			if got := old.Machine.Registry().Usage(c.account(old, who.hubUser).ID).Nodes; got != uint64(quota+1) {
 				t.Errorf("%s: %d nodes after the cancellation, want all %d", wayNames[who.way], got, quota+1)
@@ -168,13 +168,13 @@ func TestPublished_ManyUsersStayWithinTheRate(t *testing.T) {
 	})
 }
 
-func authenticate(n *apitest.Node, who caller) refusal.Code {
+func authenticate(n *apitest.Node, who caller) apierror.Code {
 	if who.way == byGateway {
 		_, err := n.Service.AuthenticateGateway(who.id, who.keyID)
-		return refusal.CodeOf(err)
+		return apierror.CodeOf(err)
 	}
 	_, err := n.Service.Authenticate(who.key)
-	return refusal.CodeOf(err)
+	return apierror.CodeOf(err)
 }
 
 // TestPublished_AnHoursOutage changes nothing for known users, although a month ends and the node restarts in it.
@@ -200,7 +200,7 @@ func TestPublished_AnHoursOutage(t *testing.T) {
 				c.want(n, who, createNode, "")
 			}
 			if minute == 20 {
-				c.want(n, c.callerOf(users[3], byGateway), "RETURN 1", refusal.NotReady)
+				c.want(n, c.callerOf(users[3], byGateway), "RETURN 1", apierror.NotReady)
 				c.wantDoctor(health.Warning, "stale")
 			}
 		}

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -54,12 +54,12 @@ func TestPublished_A404SuspendsOnlyWhileOthersAnswer(t *testing.T) {
 		hub.cancel(t, callers[0].hubUser)
 		c.refreshed(n, callers...)
 		c.refreshed(n, callers...)
-		c.want(n, callers[0], "RETURN 1", refusal.TenantSuspended)
+		c.want(n, callers[0], "RETURN 1", apierror.TenantSuspended)
 		c.want(n, callers[1], "RETURN 1", "")
 		if account := c.account(n, callers[0].hubUser); n.Machine.Registry().Usage(account.ID).Nodes != 2 {
 			t.Error("the suspended user's data is gone")
 		}
-		c.want(n, caller{hubUser: hubUser{id: "nobody"}}, "RETURN 1", refusal.InvalidToken)
+		c.want(n, caller{hubUser: hubUser{id: "nobody"}}, "RETURN 1", apierror.InvalidToken)
 		c.wantDoctor(health.OK, "fresh")
 		c.admin("DELETE", "/admin/tenants/"+c.account(n, callers[0].hubUser).ID.String(), "", http.StatusConflict)
 	})
@@ -121,14 +121,14 @@ func TestPublished_APassing404LiftsNoSuspensionOfTheOperator(t *testing.T) {
 				c.line.failWith(failing("GET", callers[0].id, http.StatusNotFound))
 				c.refreshed(n, callers...)
 				c.refreshed(n, callers...)
-				c.want(n, callers[0], createNode, refusal.TenantSuspended)
+				c.want(n, callers[0], createNode, apierror.TenantSuspended)
 				if duringThe404 {
 					set("suspended")
 				}
 				c.line.failWith(func(*http.Request) int { return 0 })
 				c.refreshed(n, callers...)
 				c.refreshed(n, callers...)
-				c.want(n, callers[0], createNode, refusal.TenantSuspended)
+				c.want(n, callers[0], createNode, apierror.TenantSuspended)
 				set("active")
 				c.want(n, callers[0], createNode, "")
 			})
@@ -153,7 +153,7 @@ func TestPublished_EachUserExpiresAlone(t *testing.T) {
 			}
 			c.want(n, broken, createNode, "")
 			time.Sleep(stale)
-			c.want(n, broken, createNode, refusal.ControlPlaneExpired)
+			c.want(n, broken, createNode, apierror.ControlPlaneExpired)
 			c.want(n, broken, "RETURN 1", "")
 			c.want(n, idle, createNode, "")
 			c.wantDoctor(health.Failure, "1 user")
@@ -169,20 +169,20 @@ func TestPublished_EachUserExpiresAlone(t *testing.T) {
 
 func TestPublished_TenantsOfUsersNeedTheHubsWord(t *testing.T) {
 	onMock(t, nil, func(t *testing.T, hub *mockHub, c *publishedCluster, n *apitest.Node) {
-		create := func(spec tenants.Spec) refusal.Code {
+		create := func(spec tenants.Spec) apierror.Code {
 			_, err := n.Service.Components().Tenants.Create(t.Context(), c.Operator(t, n), spec)
-			return refusal.CodeOf(err)
+			return apierror.CodeOf(err)
 		}
-		if got := create(tenants.Spec{Name: "first", UserID: "nobody"}); got != refusal.NotFound {
+		if got := create(tenants.Spec{Name: "first", UserID: "nobody"}); got != apierror.NotFound {
 			t.Errorf("an unknown user in an empty cluster: got %q", got)
 		}
 		users := hub.newUsers(t, 12)
 		c.callerOf(users[0], byOwnKey)
-		for spec, want := range map[tenants.Spec]refusal.Code{
-			{Name: "again", UserID: users[0].id}:                      refusal.AlreadyExists,
-			{Name: "capitals", UserID: strings.ToUpper(users[11].id)}: refusal.BadRequest,
-			{Name: "pro", UserID: users[2].id, Plan: "pro"}:           refusal.Conflict,
-			{Name: "unknown", UserID: "nobody"}:                       refusal.NotFound,
+		for spec, want := range map[tenants.Spec]apierror.Code{
+			{Name: "again", UserID: users[0].id}:                      apierror.AlreadyExists,
+			{Name: "capitals", UserID: strings.ToUpper(users[11].id)}: apierror.BadRequest,
+			{Name: "pro", UserID: users[2].id, Plan: "pro"}:           apierror.Conflict,
+			{Name: "unknown", UserID: "nobody"}:                       apierror.NotFound,
 			{Name: "local"}:                                           "",
 		} {
 			if got := create(spec); got != want {
@@ -201,8 +201,8 @@ func TestPublished_AProxys404IsNoVerdictOnAUser(t *testing.T) {
 		who, newcomer := c.enter(hub, 1)[0], hub.newUsers(t, 1)[0]
 		c.line.failWith(func(*http.Request) int { return http.StatusNotFound })
 		_, err := n.Service.Components().Tenants.Create(t.Context(), c.Operator(t, n), tenants.Spec{Name: "new", UserID: newcomer.id})
-		if refusal.CodeOf(err) != refusal.NotReady {
-			t.Errorf("a new user's tenant: got %v, want %s", err, refusal.NotReady)
+		if apierror.CodeOf(err) != apierror.NotReady {
+			t.Errorf("a new user's tenant: got %v, want %s", err, apierror.NotReady)
 		}
 		time.Sleep(30 * time.Minute)
 		if n.Machine.Hub().Waiting() == 0 {

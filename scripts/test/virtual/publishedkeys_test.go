@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -62,7 +62,7 @@ func TestPublished_TheHubDecidesWhatAKeyMayDo(t *testing.T) {
 			time.Sleep(onePoll)
 			for _, who := range callers {
 				for _, query := range []string{"RETURN 1", deleteNodes, dropDatabase} {
-					c.want(n, who, query, map[bool]refusal.Code{false: refusal.FunctionNotAllowed}[query == step.allowed])
+					c.want(n, who, query, map[bool]apierror.Code{false: apierror.FunctionNotAllowed}[query == step.allowed])
 				}
 			}
 		}
@@ -72,7 +72,7 @@ func TestPublished_TheHubDecidesWhatAKeyMayDo(t *testing.T) {
 		time.Sleep(onePoll)
 		for _, who := range callers {
 			for _, n := range c.Nodes {
-				c.want(n, who, "RETURN 1", refusal.InvalidToken)
+				c.want(n, who, "RETURN 1", apierror.InvalidToken)
 			}
 		}
 		c.wantDoctor(health.OK, "fresh")
@@ -93,12 +93,12 @@ func TestPublished_TheGatewaysKeyMustBeActiveUnexpiredAndForNexus(t *testing.T) 
 		ends := time.Now().Add(30 * time.Second)
 		changes := []map[string]any{{"active": false}, {"service": "synap"}, {"expires_at": time.Now()}, {"expires_at": ends}}
 		users := hub.newUsers(t, len(changes))
-		c.want(n, caller{hubUser: hubUser{users[0].id, "0000dead-1111-4000-8000-000000000000"}}, "RETURN 1", refusal.InvalidToken)
+		c.want(n, caller{hubUser: hubUser{users[0].id, "0000dead-1111-4000-8000-000000000000"}}, "RETURN 1", apierror.InvalidToken)
 		for i, u := range users {
 			for field, value := range changes[i] {
 				hub.locked(func() { hub.keys[u.keyID][field] = value })
 			}
-			c.want(n, c.callerOf(u, byGateway), "RETURN 1", map[bool]refusal.Code{true: refusal.InvalidToken}[i < 3])
+			c.want(n, c.callerOf(u, byGateway), "RETURN 1", map[bool]apierror.Code{true: apierror.InvalidToken}[i < 3])
 		}
 		c.line.failWith(func(*http.Request) int { return unreachable })
 		time.Sleep(time.Until(ends))
@@ -156,7 +156,7 @@ func TestPublished_RevocationsHereDelayNoListing(t *testing.T) {
 		}
 		hub.revoke(t, who.keyID)
 		time.Sleep(onePoll)
-		c.want(n, who, "RETURN 1", refusal.InvalidToken)
+		c.want(n, who, "RETURN 1", apierror.InvalidToken)
 	})
 }
 
@@ -172,7 +172,7 @@ func TestPublished_KeysFollowThePolicyForStaleData(t *testing.T) {
 			}
 			time.Sleep(2 * stale)
 			c.line.failWith(failing("GET", "access-keys", http.StatusBadGateway))
-			for _, want := range []refusal.Code{"", refusal.ControlPlaneExpired} {
+			for _, want := range []apierror.Code{"", apierror.ControlPlaneExpired} {
 				time.Sleep(stale * 6 / 10)
 				c.want(n, callers[byGateway], createNode, want)
 				c.want(n, callers[byHubKey], createNode, want)
@@ -190,7 +190,7 @@ func TestPublished_ARevocationHereReachesTheHub(t *testing.T) {
 		who := c.callerOf(users[0], byHubKey)
 		throughGateway, stranger := caller{hubUser: who.hubUser}, caller{hubUser: hubUser{users[1].id, who.keyID}}
 		c.want(c.Nodes[2], throughGateway, "RETURN 1", "")
-		c.want(c.Nodes[2], stranger, "RETURN 1", refusal.InvalidToken)
+		c.want(c.Nodes[2], stranger, "RETURN 1", apierror.InvalidToken)
 
 		next := c.withKey(who, c.admin("POST", "/admin/keys/"+keyID(who)+"/rotate", `{"grace_seconds":100}`, http.StatusCreated))
 		time.Sleep(onePoll)
@@ -201,8 +201,8 @@ func TestPublished_ARevocationHereReachesTheHub(t *testing.T) {
 
 		c.line.failWith(failing("DELETE", "access-keys", http.StatusServiceUnavailable))
 		c.admin("POST", "/admin/keys/"+keyID(next)+"/revoke", "", http.StatusOK)
-		c.want(c.Nodes[2], next, "RETURN 1", refusal.InvalidToken)
-		c.want(c.Nodes[2], caller{hubUser: next.hubUser}, "RETURN 1", refusal.InvalidToken)
+		c.want(c.Nodes[2], next, "RETURN 1", apierror.InvalidToken)
+		c.want(c.Nodes[2], caller{hubUser: next.hubUser}, "RETURN 1", apierror.InvalidToken)
 		leader := c.Leader(t)
 		leader.Stop(t)
 		leader.Restart(t)
@@ -224,7 +224,7 @@ func TestPublished_CreatingAKeyOfTheHub(t *testing.T) {
 			_, derived := c.send(n, who, "/keys/derived", `{"name":"d"}`)
 			for _, who := range []caller{who, c.withKey(who, []byte(derived))} {
 				c.want(n, who, "RETURN 1", "")
-				c.want(n, who, createNode, refusal.FunctionNotAllowed)
+				c.want(n, who, createNode, apierror.FunctionNotAllowed)
 			}
 			var listed types.KeyList
 			check(t, json.Unmarshal(c.admin("GET", "/admin/tenants/t1/keys", "", http.StatusOK), &listed))
@@ -274,7 +274,7 @@ func TestPublished_AnIncompleteListingLocksNobodyOut(t *testing.T) {
 					c.want(n, who, "RETURN 1", "")
 				}
 			}
-			c.want(n, callers[0], "RETURN 1", refusal.InvalidToken)
+			c.want(n, callers[0], "RETURN 1", apierror.InvalidToken)
 		})
 }
 
@@ -315,7 +315,7 @@ func TestPublished_OneFailingItemStopsNoOther(t *testing.T) {
 		}
 		hub.cancel(t, cancelled.hubUser)
 		c.refreshed(n, cancelled)
-		c.want(n, cancelled, "RETURN 1", refusal.TenantSuspended)
+		c.want(n, cancelled, "RETURN 1", apierror.TenantSuspended)
 		if hub.isActive(t, revoked.keyID) {
 			t.Error("a revocation has not reached the hub")
 		}
@@ -347,8 +347,8 @@ func TestPublished_FailingUsersHoldUpNobodyElse(t *testing.T) {
 			hub.revoke(t, second.keyID)
 			hub.setMaxNodes(t, healthy.hubUser, 0)
 			c.refreshed(n, slices.Concat(callers[1:], callers[:1])...)
-			c.want(n, second, "RETURN 1", refusal.InvalidToken)
-			c.want(n, healthy, createNode, refusal.StorageQuotaExceeded)
+			c.want(n, second, "RETURN 1", apierror.InvalidToken)
+			c.want(n, healthy, createNode, apierror.StorageQuotaExceeded)
 		})
 	}
 }
@@ -388,7 +388,7 @@ func deleteInBulk(t *testing.T, routeStatus int, within time.Duration) {
 				t.Errorf("%d calls in a poll: the deleted keys are still asked for", after-before)
 			}
 			for _, who := range deleted {
-				c.want(n, who, createNode, refusal.InvalidToken)
+				c.want(n, who, createNode, apierror.InvalidToken)
 			}
 		})
 }
@@ -409,8 +409,8 @@ func TestPublished_ACommitNeedsThePermissionOfItsWrites(t *testing.T) {
 				time.Sleep(time.Second)
 				c.send(n, who, "/tx/"+begun.ID, `{"query":"RETURN 1"}`)
 			}
-			c.want(n, who, createNode, refusal.FunctionNotAllowed)
-			if code, body := c.send(n, who, "/tx/"+begun.ID+"/commit", `{}`); code != refusal.FunctionNotAllowed {
+			c.want(n, who, createNode, apierror.FunctionNotAllowed)
+			if code, body := c.send(n, who, "/tx/"+begun.ID+"/commit", `{}`); code != apierror.FunctionNotAllowed {
 				t.Errorf("the commit answered %s", body)
 			}
 			if nodes := n.Machine.Registry().Usage(c.account(n, who.hubUser).ID).Nodes; nodes != 0 {
@@ -439,8 +439,8 @@ func TestPublished_ARunningQueryEndsWithItsKey(t *testing.T) {
 			request.Header.Set("Accept", "application/x-ndjson")
 			time.AfterFunc(100*time.Millisecond, func() { hub.revoke(t, who.keyID) })
 			newEndpoint(t, n).ServeHTTP(got, request)
-			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(refusal.InvalidToken)) {
-				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], refusal.InvalidToken)
+			if text := got.Body.String(); got.Code != http.StatusOK || !strings.Contains(text, string(apierror.InvalidToken)) {
+				t.Errorf("got status %d and an answer that ends with %s, want rows and then %s", got.Code, text[max(0, len(text)-300):], apierror.InvalidToken)
 			}
 		})
 }

@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -79,12 +79,12 @@ func TestPublished_ARefusedServiceKeyIsNoFaultOfTheCustomer(t *testing.T) {
 			t.Errorf("the state is fresh: %s", r.Body)
 		}
 		c.want(n, known, "RETURN 1", "")
-		c.want(n, newcomer, "RETURN 1", refusal.NotReady)
+		c.want(n, newcomer, "RETURN 1", apierror.NotReady)
 
 		c.line.failWith(func(*http.Request) int { return 0 })
 		c.want(n, known, "RETURN 1", "")
 		c.want(n, newcomer, "RETURN 1", "")
-		c.want(n, caller{way: byHubKey, key: "hh_a-key-that-nobody-has"}, "RETURN 1", refusal.InvalidToken)
+		c.want(n, caller{way: byHubKey, key: "hh_a-key-that-nobody-has"}, "RETURN 1", apierror.InvalidToken)
 	})
 }
 
@@ -173,16 +173,16 @@ func TestExtended_AnUnknownKeyGets503InAnOutage(t *testing.T) {
 		})
 		for _, status := range size.Some([]int{0, 404, 0, 400, 503, -1, 0}, 1, 4, 6) {
 			line.failWith(func(*http.Request) int { return status })
-			want := refusal.NotReady
+			want := apierror.NotReady
 			if status == 0 {
-				want = refusal.InvalidToken
+				want = apierror.InvalidToken
 			}
 			time.Sleep(2 * time.Minute)
 			for _, n := range c.Nodes {
 				for range 2 * hivehub.NodeQuestions {
 					key, _, err := tenancy.GenerateKey(tenancy.KeyLive, rand.Reader)
 					check(t, err)
-					if _, err := n.Service.Authenticate(key.Reveal()); refusal.CodeOf(err) != want {
+					if _, err := n.Service.Authenticate(key.Reveal()); apierror.CodeOf(err) != want {
 						t.Fatalf("%s, while the hub answers %d: got %v, want %s", n.Name, status, err, want)
 					}
 				}

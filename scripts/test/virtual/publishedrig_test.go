@@ -17,10 +17,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"
@@ -306,7 +306,7 @@ func (c *publishedCluster) admin(method, path, body string, want int) []byte {
 }
 
 // send makes a request over HTTP, and returns its code, "" for success.
-func (c *publishedCluster) send(n *apitest.Node, who caller, path, body string) (refusal.Code, string) {
+func (c *publishedCluster) send(n *apitest.Node, who caller, path, body string) (apierror.Code, string) {
 	request, got := httptest.NewRequestWithContext(c.t.Context(), http.MethodPost, path, strings.NewReader(body)), httptest.NewRecorder()
 	if who.way == byGateway {
 		request.TLS = &tls.ConnectionState{}
@@ -319,19 +319,19 @@ func (c *publishedCluster) send(n *apitest.Node, who caller, path, body string) 
 		request.Header.Set("Authorization", "Bearer "+who.key)
 	}
 	n.HTTP.Handler().ServeHTTP(got, request)
-	var problem struct{ Code refusal.Code }
+	var problem struct{ Code apierror.Code }
 	if got.Code > 299 && (json.Unmarshal(got.Body.Bytes(), &problem) != nil || problem.Code == "") {
 		c.t.Errorf("got status %d with body %q, want a problem with a code", got.Code, got.Body)
 	}
 	return problem.Code, got.Body.String()
 }
 
-func (c *publishedCluster) query(n *apitest.Node, who caller, query string) refusal.Code {
+func (c *publishedCluster) query(n *apitest.Node, who caller, query string) apierror.Code {
 	code, _ := c.send(n, who, "/cypher", fmt.Sprintf(`{"query":%q}`, query))
 	return code
 }
 
-func (c *publishedCluster) want(n *apitest.Node, who caller, query string, want refusal.Code) {
+func (c *publishedCluster) want(n *apitest.Node, who caller, query string, want apierror.Code) {
 	c.t.Helper()
 	if code, body := c.send(n, who, "/cypher", fmt.Sprintf(`{"query":%q}`, query)); code != want {
 		c.t.Fatalf("%s by %s on %s: got %q (%s), want %q", query, wayNames[who.way], n.Name, code, body, want)

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -34,11 +34,11 @@ func TestImport_HoldsNothingUntilItIsAdmitted(t *testing.T) {
 		withDeletedShop(t, func(s *service, cli commandLine, export string, key types.Key) {
 			cli.interruptImport(export, "--same-tenant", "--cell", target)
 			for _, via := range s.cells {
-				expect(s.t, "its key", via.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+				expect(s.t, "its key", via.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 				s.says(via, "GET /admin/tenants", "", `"tenants":\[\]`)
 				s.says(via, "GET /admin/tenants/"+*key.TenantID+"/export", "", `^404`)
 			}
-			wantNote(s.t, cli.at("/admit", func() { cli.run(0, "tenant", "create", "shop") }).imports(refusal.ExitConflict, export, "--same-tenant"), "has the name")
+			wantNote(s.t, cli.at("/admit", func() { cli.run(0, "tenant", "create", "shop") }).imports(apierror.ExitConflict, export, "--same-tenant"), "has the name")
 			cli.bringBack(export, "--name", "store")
 			s.wantNodes(key.Key, 1)
 		})
@@ -53,7 +53,7 @@ func TestImport_OfTwoAtOnceOneIsAdmitted(t *testing.T) {
 					cli.bringBack(export, "--cell", cells[0])
 					s.cells[0].must(s.t, key.Key, "CREATE ()")
 				})
-				overtaken.imports(refusal.ExitConflict, export, "--same-tenant", "--cell", cells[1], "--name", "second")
+				overtaken.imports(apierror.ExitConflict, export, "--same-tenant", "--cell", cells[1], "--name", "second")
 				s.wantNodes(key.Key, 2)
 				s.move(*key.TenantID, s.cells[map[string]int{"home": 0, "east": 1}[cells[1]]])
 				s.wantNodes(key.Key, 2)
@@ -74,7 +74,7 @@ func TestImport_IsFinishedByItsCellOnceItIsSealed(t *testing.T) {
 				}
 				east.Links.Isolate(east.Nodes[0].Name)
 				time.Sleep(untilSilent)
-				expect(s.t, "while the home is away", east.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+				expect(s.t, "while the home is away", east.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 				east.Links.Heal(east.Nodes[0].Name)
 			}()
 		})
@@ -85,7 +85,7 @@ func TestImport_IsFinishedByItsCellOnceItIsSealed(t *testing.T) {
 				r.Header.Del("Authorization")
 			}
 		}
-		atEast.imports(refusal.ExitPermission, export, "--same-tenant", "--cell", "east")
+		atEast.imports(apierror.ExitPermission, export, "--same-tenant", "--cell", "east")
 		<-admitted
 		time.Sleep(untilSilent)
 		home.must(s.t, key.Key, "CREATE ()")
@@ -120,10 +120,10 @@ func TestImport_WithNewKeysEndsTheOldOnesForGood(t *testing.T) {
 	withDeletedShop(t, func(s *service, cli commandLine, export string, key types.Key) {
 		renewed := cli.bringBack(export, "--new-keys", "--cell", "east")
 		s.wantNodes(renewed.Key, 1)
-		expect(s.t, "the old key", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(s.t, "the old key", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 		s.deleteTenant(*key.TenantID)
 		cli.imports(0, export, "--same-tenant", "--cell", "home")
-		expect(s.t, "the old key after another import", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(s.t, "the old key after another import", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -133,13 +133,13 @@ func TestImport_ACopyIsAnotherTenant(t *testing.T) {
 		_, key := s.tenantIn(home, "shop", "east")
 		export := cli.save("tenant", "export", "shop")
 		copied := cli.importKey(export)
-		cli.imports(refusal.ExitConflict, export)
+		cli.imports(apierror.ExitConflict, export)
 		home.must(t, copied.Key, "CREATE ()")
 		ofCopy := cli.save("tenant", "export", "shop-restored")
 		cli.imports(0, ofCopy, "--replace")
-		cli.imports(refusal.ExitUsage, ofCopy, "--replace", "--into", "shop")
+		cli.imports(apierror.ExitUsage, ofCopy, "--replace", "--into", "shop")
 		s.wantNodes(key.Key, 0)
-		cli.imports(refusal.ExitConflict, export, "--into", "shop-restored", "--from-other-tenant")
+		cli.imports(apierror.ExitConflict, export, "--into", "shop-restored", "--from-other-tenant")
 		cli.imports(0, ofCopy, "--into", "shop", "--from-other-tenant")
 		s.wantNodes(key.Key, 1)
 	})
@@ -168,7 +168,7 @@ func TestImport_EndsKeysThatItsFileLacks(t *testing.T) {
 					s.deleteTenant(shop.ID)
 				}
 				cli.imports(0, newer, "--same-tenant")
-				expect(t, how+" in "+place, home.query(0, leaked.Key, "RETURN 1"), refusal.InvalidToken)
+				expect(t, how+" in "+place, home.query(0, leaked.Key, "RETURN 1"), apierror.InvalidToken)
 			})
 		}
 	}
@@ -194,7 +194,7 @@ func TestImport_EndsTheKeysThatOnlyTheRecordOfItsFileKnowsAsRevoked(t *testing.T
 				cli.imports(0, rehearsal, "--same-tenant")
 				cli.run(0, "tenant", "delete", "shop", "--yes")
 				cli.imports(0, file, "--same-tenant", "--tenant", "shop")
-				expect(t, fmt.Sprint(save, " in service ", i+1), s.cells[0].query(0, leaked.Key, "RETURN 1"), refusal.InvalidToken)
+				expect(t, fmt.Sprint(save, " in service ", i+1), s.cells[0].query(0, leaked.Key, "RETURN 1"), apierror.InvalidToken)
 			}
 		})
 	}
@@ -215,7 +215,7 @@ func TestImport_NoEarlierResumptionEndsTheSuspensionOfAnotherService(t *testing.
 			s.deleteTenant(shop.ID)
 			here.bringBack(file)
 		}
-		expect(t, "its key", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "its key", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.TenantSuspended)
 	})
 }
 
@@ -236,7 +236,7 @@ func TestImport_BringsBackTheNewestKeysWhateverWasRevokedSince(t *testing.T) {
 		s.deleteTenant(shop.ID)
 		cli.imports(0, older, "--same-tenant")
 		s.wantNodes(keys[0].Key, 0)
-		expect(t, "a revoked key", home.query(0, keys[1].Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "a revoked key", home.query(0, keys[1].Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -273,7 +273,7 @@ func TestImport_FailsIfAnotherHasAdmittedItsDataWithoutItsRevocationOrSuspension
 				there.run(0, "tenant", "suspend", "shop")
 			}
 			overtaken := here.at("/admit", func() { here.bringBack(older) })
-			wantNote(t, overtaken.imports(refusal.ExitConflict, there.save("tenant", "export", "shop"), "--same-tenant"), "were not applied")
+			wantNote(t, overtaken.imports(apierror.ExitConflict, there.save("tenant", "export", "shop"), "--same-tenant"), "were not applied")
 		})
 	}
 }
@@ -289,7 +289,7 @@ func TestImport_ServesNoKeyThatAnotherCellHasRevoked(t *testing.T) {
 		if out, _ := cli.run(0, "tenant", "import", export, "--same-tenant", "--cell", "east"); strings.Contains(string(out), key.KeyID) {
 			t.Errorf("the command lists the revoked key: %s", out)
 		}
-		expect(t, "the revoked key", east.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the revoked key", east.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -323,7 +323,7 @@ func TestImport_ThatAWriteHasStoppedSaysThatItHasChangedTheFormOfElementIDs(t *t
 		store, key := s.tenantIn(home, "store", "home")
 		cli.run(0, "tenant", "set", "store", "--cypher", "neo4j")
 		disturbed := cli.at("/import", func() { home.must(s.t, key.Key, "CREATE ()") })
-		wantNote(s.t, disturbed.imports(refusal.ExitConflict, export, "--into", "store", "--from-other-tenant"), "has changed only the tenant's setting cypher")
+		wantNote(s.t, disturbed.imports(apierror.ExitConflict, export, "--into", "store", "--from-other-tenant"), "has changed only the tenant's setting cypher")
 		s.says(home, "GET /admin/tenants/"+store.ID, "", `"cypher":"nexus"`)
 	})
 }
@@ -358,6 +358,6 @@ func TestImport_HasRoomForMoreRevokedKeysThanRecords(t *testing.T) {
 		s.deleteTenant(*here.bringBack(there.save("tenant", "export", "shop")).TenantID)
 		here.bringBack(older)
 		s.wantNodes(key.Key, 0)
-		expect(t, "the leaked key", s.cells[0].query(0, leaked.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the leaked key", s.cells[0].query(0, leaked.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }

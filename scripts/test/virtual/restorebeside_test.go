@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/cli"
 )
@@ -37,7 +37,7 @@ func TestRestore_ABackupThatWasRestoredToLookAtIsStillTheServicesOwn(t *testing.
 				if name != source {
 					s.giveUp(east)
 				}
-				cli.run(refusal.ExitUsage, "backup", "restore", look, "--tenant", "shop", "--into", "shop", "--replace")
+				cli.run(apierror.ExitUsage, "backup", "restore", look, "--tenant", "shop", "--into", "shop", "--replace")
 				if got := cli.bringBack(look, "--tenant", "gone"); got.KeyID != key.KeyID || *got.TenantID != gone.ID {
 					t.Errorf("got %+v, want key %s of %s", got, key.KeyID, gone.ID)
 				}
@@ -84,24 +84,24 @@ func TestRestore_ATenantOfARemovedCellIsLostUntilItIsImportedOrDeleted(t *testin
 		s.operate(home, "POST", "/admin/keys", types.KeyRequest{Name: "revoked", TenantID: shop.ID}).into(t, &revoked)
 		export := cli.save("tenant", "export", "shop")
 		s.giveUp(east)
-		expect(t, "a lost tenant's key", home.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+		expect(t, "a lost tenant's key", home.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 		time.Sleep(2 * time.Second)
 		s.says(home, "GET /cluster/doctor", "", "removed cells have lost 2 tenants: "+shop.ID+" "+gone.ID)
-		cli.run(refusal.ExitConflict, "tenant", "create", "shop")
-		cli.run(refusal.ExitConflict, "cell", "leave")
-		cli.imports(refusal.ExitConflict, export, "--replace")
-		cli.imports(refusal.ExitConflict, export, "--name", "gone")
+		cli.run(apierror.ExitConflict, "tenant", "create", "shop")
+		cli.run(apierror.ExitConflict, "cell", "leave")
+		cli.imports(apierror.ExitConflict, export, "--replace")
+		cli.imports(apierror.ExitConflict, export, "--name", "gone")
 		cli.run(0, "key", "revoke", revoked.KeyID)
 		cli.imports(0, export, "--name", "look")
-		expect(t, "its key beside a copy", home.query(0, key.Key, "RETURN 1"), refusal.NotReady)
+		expect(t, "its key beside a copy", home.query(0, key.Key, "RETURN 1"), apierror.NotReady)
 		if got := cli.bringBack(export); *got.TenantID != shop.ID {
 			t.Errorf("got tenant %s, want %s", *got.TenantID, shop.ID)
 		}
 		s.wantNodes(key.Key, 0)
-		expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), apierror.InvalidToken)
 
 		cli.run(0, "tenant", "delete", "id:"+gone.ID, "--yes")
-		expect(t, "a deleted tenant's key", home.query(0, goneKey.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "a deleted tenant's key", home.query(0, goneKey.Key, "RETURN 1"), apierror.InvalidToken)
 		cli.run(0, "tenant", "create", "gone")
 		cli.run(0, "cell", "leave")
 	})
@@ -129,7 +129,7 @@ func TestRestore_ATenantOfALostCellComesBackAsItWasAtLast(t *testing.T) {
 		cli.run(0, "tenant", "set", "suspended", "--name", "renamed")
 		cli.run(0, "tenant", "suspend", "renamed")
 		s.giveUp(east)
-		cli.run(refusal.ExitUsage, "tenant", "import", backup, "--tenant", "renamed", "--same-tenant")
+		cli.run(apierror.ExitUsage, "tenant", "import", backup, "--tenant", "renamed", "--same-tenant")
 		cli.run(0, "tenant", "import", backup, "--tenant", "first", "--cell", "west", "--same-tenant")
 		cli.run(0, "tenant", "import", backup, "--tenant", "id:"+*keys["renamed"].TenantID, "--cell", "west", "--same-tenant")
 		cli.run(0, "tenant", "import", backup, "--tenant", "named-anew", "--name", "newest", "--cell", "west", "--same-tenant")
@@ -142,7 +142,7 @@ func TestRestore_ATenantOfALostCellComesBackAsItWasAtLast(t *testing.T) {
 			time.Sleep(untilSilent + time.Minute) // routes are cached
 			for name, key := range keys {
 				for _, via := range []*cell{home, west} {
-					expect(t, name+" through "+via.name, via.query(0, key.Key, "RETURN 1"), map[string]refusal.Code{"suspended": refusal.TenantSuspended}[name])
+					expect(t, name+" through "+via.name, via.query(0, key.Key, "RETURN 1"), map[string]apierror.Code{"suspended": apierror.TenantSuspended}[name])
 				}
 			}
 		}
@@ -174,7 +174,7 @@ func TestRestore_AnOlderRecordLiftsNoSuspension(t *testing.T) {
 				time.Sleep(untilSilent)
 			}
 			cli.run(0, "tenant", "import", backup, "--tenant", "shop", "--same-tenant", "--cell", map[bool]string{true: "home", false: "east"}[givenUp])
-			expect(t, "a query", home.query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+			expect(t, "a query", home.query(0, key.Key, "RETURN 1"), apierror.TenantSuspended)
 		})
 	}
 }
@@ -198,8 +198,8 @@ func TestRestore_OfADeletedTenantKeepsWhatWasRevokedAndSuspended(t *testing.T) {
 			s.deleteTenant(shop.ID)
 			time.Sleep(2 * time.Second)
 			cli.bringBack(export)
-			expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
-			expect(t, "the other key", home.query(0, other.Key, "RETURN 1"), refusal.TenantSuspended)
+			expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), apierror.InvalidToken)
+			expect(t, "the other key", home.query(0, other.Key, "RETURN 1"), apierror.TenantSuspended)
 		})
 	}
 }

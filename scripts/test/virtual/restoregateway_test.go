@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // A key that HiveHub has generated is newer than its tenant's file, so the service loses its record. It is revoked at some point, and
@@ -67,7 +67,7 @@ func loseKeyOfTheHub(t *testing.T, fate, when string) {
 		revoke(when)
 	}
 
-	c.want(home.Nodes[0], revoked, "RETURN 1", refusal.InvalidToken)
+	c.want(home.Nodes[0], revoked, "RETURN 1", apierror.InvalidToken)
 	if when != "by --new-keys" {
 		c.want(home.Nodes[0], kept, "RETURN 1", "")
 	}
@@ -87,7 +87,7 @@ func TestImport_RevokesNoKeyOfTheHubForA404(t *testing.T) {
 		export := commandLine{s: abroad, via: abroad.add("home", source.Cluster)}.save("tenant", "export", "of "+who.id)
 		target.line.failWith(failing("GET", "access-keys", http.StatusNotFound))
 		commandLine{s: s, via: s.add("home", target.Cluster)}.imports(0, export, "--same-tenant")
-		target.want(target.Nodes[0], who, "RETURN 1", refusal.InvalidToken)
+		target.want(target.Nodes[0], who, "RETURN 1", apierror.InvalidToken)
 		target.line.failWith(func(*http.Request) int { return 0 })
 		time.Sleep(2 * onePoll)
 		target.want(target.Nodes[0], who, "RETURN 1", "")

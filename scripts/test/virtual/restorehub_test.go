@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -52,7 +52,7 @@ func TestRestore_AKeyOfTheHubStaysRevoked(t *testing.T) {
 				for _, via := range s.cells {
 					via.must(t, ann.key, "RETURN 1")
 					<-time.After(3 * time.Second)
-					expect(t, "the revoked key through "+via.name, via.query(0, leaked, "RETURN 1"), refusal.InvalidToken)
+					expect(t, "the revoked key through "+via.name, via.query(0, leaked, "RETURN 1"), apierror.InvalidToken)
 				}
 			})
 		})
@@ -88,14 +88,14 @@ func TestRestore_AUsersLostTenantComesBackWithItsLastStatus(t *testing.T) {
 		cli.run(0, "tenant", "suspend", suspended.tenant)
 		s.giveUp(east)
 		s.deleteTenant(replaced.tenant)
-		for u, want := range map[*customer]refusal.Code{suspended: refusal.TenantSuspended, replaced: "", resumed: ""} {
+		for u, want := range map[*customer]apierror.Code{suspended: apierror.TenantSuspended, replaced: "", resumed: ""} {
 			time.Sleep(time.Minute)
 			if u == replaced {
 				expect(t, "the user's new tenant", home.query(0, u.key, "RETURN 1"), want)
-				wantNote(t, cli.imports(refusal.ExitConflict, backup, "--tenant", "id:"+u.tenant, "--same-tenant"), "--replace")
+				wantNote(t, cli.imports(apierror.ExitConflict, backup, "--tenant", "id:"+u.tenant, "--same-tenant"), "--replace")
 				cli.imports(0, backup, "--tenant", "id:"+u.tenant, "--replace")
 			} else {
-				expect(t, "the lost "+u.tenant, home.query(0, u.key, "RETURN 1"), refusal.NotReady)
+				expect(t, "the lost "+u.tenant, home.query(0, u.key, "RETURN 1"), apierror.NotReady)
 				cli.imports(0, backup, "--tenant", "id:"+u.tenant, "--same-tenant")
 			}
 			expect(t, "a query of "+u.tenant, home.query(0, u.key, "RETURN 1"), want)
@@ -115,7 +115,7 @@ func TestRestore_GivingUpATenantDoesNotResumeItsUser(t *testing.T) {
 			}
 			s.deleteTenant(ann.tenant)
 			time.Sleep(time.Minute)
-			expect(t, "the new tenant in "+next, home.query(0, ann.key, "RETURN 1"), refusal.TenantSuspended)
+			expect(t, "the new tenant in "+next, home.query(0, ann.key, "RETURN 1"), apierror.TenantSuspended)
 			cli.run(0, "tenant", "resume", "id:"+s.cells[len(s.cells)-1].Nodes[0].Machine.Registry().TenantOfUser(ann.id).String())
 			time.Sleep(time.Minute)
 			expect(t, "after its resumption", home.query(0, ann.key, "RETURN 1"), "")
@@ -129,7 +129,7 @@ func TestRestore_GivesNoUserTheFileOfAnother(t *testing.T) {
 		home.must(t, ann.key, "CREATE ()")
 		export := cli.save("tenant", "export", "id:"+ann.tenant)
 		for _, flags := range [][]string{nil, {"--replace"}, {"--replace", "--from-other-tenant"}} {
-			cli.imports(refusal.ExitConflict, append(flags, export, "--into", "id:"+bob.tenant)...)
+			cli.imports(apierror.ExitConflict, append(flags, export, "--into", "id:"+bob.tenant)...)
 		}
 		s.wantNodes(bob.key, 0)
 	})
@@ -169,7 +169,7 @@ func TestRestore_TheFileOfAUsersEarlierTenantKeepsTheSuspensionOfTheLaterOne(t *
 		s.giveUp(west)
 		cli.at("/imports", func() { s.deleteTenant(later) }).imports(0, export, "--same-tenant", "--cell", "home")
 		time.Sleep(time.Minute)
-		expect(t, "the user's key", home.query(0, u.key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "the user's key", home.query(0, u.key, "RETURN 1"), apierror.TenantSuspended)
 	})
 }
 
@@ -179,6 +179,6 @@ func TestImport_ThatWasInterruptedLetsNoKeyOfAUserIntoAServiceWithoutAHub(t *tes
 		u, cli := abroad.register("ann", "pro"), commandLine{s: s, via: s.cells[0]}
 		export := commandLine{s: abroad, via: abroad.cells[0]}.save("tenant", "export", "id:"+u.tenant)
 		cli.interruptImport(export, "--same-tenant", "--new-keys")
-		wantNote(t, cli.imports(refusal.ExitUsage, export, "--same-tenant"), "--new-keys")
+		wantNote(t, cli.imports(apierror.ExitUsage, export, "--same-tenant"), "--new-keys")
 	})
 }

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/cli"
 	"github.com/hivellm/nexus/fsm/command"
@@ -164,19 +164,19 @@ func TestRestore_ATenantLeavesForAnotherServiceAndReturns(t *testing.T) {
 		abroad.tenantIn(abroad.cells[0], "native", "")
 		shop, key := s.tenantIn(home, "shop", "east")
 		first := here.save("tenant", "export", "shop")
-		there.imports(refusal.ExitNotFound, first, "--replace")
-		wantNote(t, there.imports(refusal.ExitUsage, first), "--same-tenant")
+		there.imports(apierror.ExitNotFound, first, "--replace")
+		wantNote(t, there.imports(apierror.ExitUsage, first), "--same-tenant")
 		if kept := there.bringBack(first); kept.KeyID != key.KeyID || *kept.TenantID == shop.ID {
 			t.Errorf("got %+v abroad, want key %s and another id", kept, key.KeyID)
 		}
 		abroad.cells[0].must(t, key.Key, "CREATE ()")
 		export := there.save("tenant", "export", "shop")
-		here.imports(refusal.ExitConflict, export, "--same-tenant", "--cell", "home")
+		here.imports(apierror.ExitConflict, export, "--same-tenant", "--cell", "home")
 		s.deleteTenant(shop.ID)
 		if back := here.bringBack(export, "--cell", "home"); back.KeyID != key.KeyID || *back.TenantID != shop.ID {
 			t.Errorf("got %+v on its return, want key %s of %s", back, key.KeyID, shop.ID)
 		}
-		here.imports(refusal.ExitConflict, export, "--same-tenant", "--cell", "east", "--name", "second")
+		here.imports(apierror.ExitConflict, export, "--same-tenant", "--cell", "east", "--name", "second")
 		s.wantNodes(key.Key, 1)
 		there.imports(0, first, "--replace")
 		abroad.wantNodes(key.Key, 0)
@@ -193,14 +193,14 @@ func TestDoctor_FindsAKeyOfTwoTenants(t *testing.T) {
 			return &command.CreateKey{Header: h, Record: record}
 		})
 		want := fmt.Sprintf("key %s belongs to %s in home and %s in east", key.KeyID, copied.ID, shop.ID)
-		if out, _ := (commandLine{s: s, via: east}).run(refusal.ExitFailure, "doctor"); !bytes.Contains(out, []byte(want)) {
+		if out, _ := (commandLine{s: s, via: east}).run(apierror.ExitFailure, "doctor"); !bytes.Contains(out, []byte(want)) {
 			t.Errorf("got %s, want %q", out, want)
 		}
 		for _, c := range s.cells { // as doctor advises
 			commandLine{s: s, via: home}.run(0, "key", "revoke", key.KeyID, "--cell", c.name)
 		}
 		s.move(shop.ID, home)
-		expect(t, "the shared key", home.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the shared key", home.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -234,7 +234,7 @@ func TestRestore_AboveTheLimitsErasesNoWrite(t *testing.T) {
 				expect(t, "the write", home.query(0, key.Key, "CREATE (:Order)"), "")
 			}
 		}
-		writing.run(refusal.ExitConflict, "tenant", "import", backup, "--tenant", "old", "--into", "small", "--ignore-limits", "--from-other-tenant")
+		writing.run(apierror.ExitConflict, "tenant", "import", backup, "--tenant", "old", "--into", "small", "--ignore-limits", "--from-other-tenant")
 		s.wantNodes(key.Key, 1)
 	})
 }
@@ -253,14 +253,14 @@ func TestRestore_StopsAtANameThatHasPassedToAnotherTenant(t *testing.T) {
 		for _, arguments := range [][]string{
 			{backup, "--tenant", "shop"}, {backup, "--tenant", "shop", "--replace"}, {backup, "--tenant", "shop", "--replace", "--cell", "east"},
 		} {
-			if _, notes := cli.run(refusal.ExitUsage, append([]string{"tenant", "import"}, arguments...)...); !both.MatchString(notes) {
+			if _, notes := cli.run(apierror.ExitUsage, append([]string{"tenant", "import"}, arguments...)...); !both.MatchString(notes) {
 				t.Errorf("%v: got %q, want both ids", arguments, notes)
 			}
 		}
-		wantNote(t, cli.imports(refusal.ExitUsage, backup, "--tenant", "id:"+first.ID, "--into", "shop"), "--from-other-tenant")
-		wantNote(t, cli.imports(refusal.ExitUsage, export, "--into", "shop", "--replace"), "--from-other-tenant")
+		wantNote(t, cli.imports(apierror.ExitUsage, backup, "--tenant", "id:"+first.ID, "--into", "shop"), "--from-other-tenant")
+		wantNote(t, cli.imports(apierror.ExitUsage, export, "--into", "shop", "--replace"), "--from-other-tenant")
 		cli.run(0, "tenant", "set", "id:"+second.ID, "--name", first.ID)
-		cli.run(refusal.ExitUsage, "tenant", "import", backup, "--tenant", first.ID, "--replace")
+		cli.run(apierror.ExitUsage, "tenant", "import", backup, "--tenant", first.ID, "--replace")
 		s.wantNodes(firstKey.Key, 2)
 		cli.run(0, "tenant", "import", backup, "--tenant", "id:"+first.ID, "--replace")
 		s.wantNodes(firstKey.Key, 1)
@@ -304,6 +304,6 @@ func TestRestore_ResumesALostTenantWithoutTheKeysRevokedMeanwhile(t *testing.T) 
 		for _, key := range keys {
 			s.wantNodes(key.Key, 1)
 		}
-		expect(t, "the revoked key", east.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the revoked key", east.query(0, revoked.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }

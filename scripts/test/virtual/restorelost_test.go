@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -51,7 +51,7 @@ func (c commandLine) interruptImport(arguments ...string) {
 			r.Header.Del("Authorization")
 		}
 	}
-	wantNote(c.s.t, c.imports(refusal.ExitPermission, arguments...), "has changed no tenant")
+	wantNote(c.s.t, c.imports(apierror.ExitPermission, arguments...), "has changed no tenant")
 }
 
 func TestRestore_TakesNoNamesakeForALostTenant(t *testing.T) {
@@ -63,11 +63,11 @@ func TestRestore_TakesNoNamesakeForALostTenant(t *testing.T) {
 		namesake, _ := exportNamesake(t, shop)
 		east.recoverFrom(t, earlier)
 
-		wantNote(t, cli.imports(refusal.ExitConflict, namesake, "--same-tenant"), "has the name")
+		wantNote(t, cli.imports(apierror.ExitConflict, namesake, "--same-tenant"), "has the name")
 		cli.interruptImport(export, "--same-tenant")
-		cli.imports(refusal.ExitNotFound, namesake, "--replace")
-		cli.imports(refusal.ExitConflict, namesake, "--same-tenant", "--into", "id:"+shop.ID)
-		cli.imports(refusal.ExitConflict, namesake, "--replace", "--into", "id:"+shop.ID, "--from-other-tenant")
+		cli.imports(apierror.ExitNotFound, namesake, "--replace")
+		cli.imports(apierror.ExitConflict, namesake, "--same-tenant", "--into", "id:"+shop.ID)
+		cli.imports(apierror.ExitConflict, namesake, "--replace", "--into", "id:"+shop.ID, "--from-other-tenant")
 		cli.bringBack(export)
 		s.wantNodes(key.Key, 1)
 	})
@@ -120,7 +120,7 @@ func TestEachTenant_SaysThatLostTenantsWereLeftOut(t *testing.T) {
 				{"migrations", "apply", list, "--cell", "east"}, {"migrations", "apply", list, "--tenant", "id:" + shop.ID},
 				{"migrations", "status", list, "--tenant", "shop"},
 			} {
-				_, notes := cli.run(refusal.ExitPartlyDone, append([]string{"tenant"}, command...)...)
+				_, notes := cli.run(apierror.ExitPartlyDone, append([]string{"tenant"}, command...)...)
 				wantNote(t, notes, lacks)
 			}
 			_, notes := cli.run(0, "tenant", "ls")
@@ -152,7 +152,7 @@ func TestRestore_KeepsTheFormOfElementIDs(t *testing.T) {
 		wantNote(t, notes, "nexus tenant set id:"+target.ID+" --isolation read-committed")
 		_, used := s.createIn(home, "used")
 		home.must(t, used.Key, "CREATE ()")
-		_, notes = cli.run(refusal.ExitConflict, "tenant", "import", export, "--into", "used", "--replace", "--from-other-tenant")
+		_, notes = cli.run(apierror.ExitConflict, "tenant", "import", export, "--into", "used", "--replace", "--from-other-tenant")
 		wantNote(t, notes, "its setting cypher stays nexus")
 		if _, notes = cli.run(0, "tenant", "import", export, "--name", "copy"); strings.Contains(notes, "tenant set") {
 			t.Errorf("a copy: got %q, want no warning", notes)
@@ -167,7 +167,7 @@ func TestRestore_MakesNoCopyOfATenantThatAnotherCellHasLost(t *testing.T) {
 		ofStranger, strangersKey := exportNamesake(t, types.Tenant{ID: "t1", Name: "acme"})
 		cli.run(0, "tenant", "import", export, "--cell", "east", "--same-tenant")
 		east.recoverFrom(t, earlier)
-		_, notes := cli.run(refusal.ExitUsage, "tenant", "import", export, "--cell", "home", "--same-tenant")
+		_, notes := cli.run(apierror.ExitUsage, "tenant", "import", export, "--cell", "home", "--same-tenant")
 		wantNote(t, notes, "leave out --cell")
 
 		if got := cli.bringBack(ofStranger, "--name", "acme-too"); got.KeyID != strangersKey.KeyID {

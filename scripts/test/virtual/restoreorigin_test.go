@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
@@ -32,7 +32,7 @@ func TestRestore_TheExportOfAFormerCellIsAStrangers(t *testing.T) {
 		}
 		here, export := commandLine{s: s, via: home}, there.save("tenant", "export", "carol")
 		for _, file := range []string{export, withoutService(t, export)} {
-			here.run(refusal.ExitNotFound, "tenant", "import", file, "--replace")
+			here.run(apierror.ExitNotFound, "tenant", "import", file, "--replace")
 		}
 		s.cells = s.cells[:1]
 		s.wantNodes(aliceKey.Key, 1)
@@ -80,7 +80,7 @@ func TestRestore_OneTenantKeepsAKeyThatWasImportedAgain(t *testing.T) {
 }
 
 func TestRestore_OfALostTenantKeepsTheLastStatus(t *testing.T) {
-	for name, want := range map[string]refusal.Code{"suspended in the export": refusal.TenantSuspended, "resumed since": ""} {
+	for name, want := range map[string]apierror.Code{"suspended in the export": apierror.TenantSuspended, "resumed since": ""} {
 		t.Run(name, func(t *testing.T) {
 			withCells(t, func(t *testing.T, s *service, home, east *cell) {
 				earlier, cli := east.copyOf(t), commandLine{s: s, via: home}
@@ -117,8 +117,8 @@ func TestRestore_OfAHomeFromBeforeItsFirstCellLearnsWhatEndedThere(t *testing.T)
 		s := newService(t, 1)
 		home := s.cells[0]
 		cli, ids, keys := commandLine{s: s, via: home}, map[string]string{}, map[string]types.Key{}
-		want := map[string]refusal.Code{
-			"untouched": "", "revoked": refusal.InvalidToken, "suspended": refusal.TenantSuspended, "suspended-since": refusal.TenantSuspended, "resumed-since": "",
+		want := map[string]apierror.Code{
+			"untouched": "", "revoked": apierror.InvalidToken, "suspended": apierror.TenantSuspended, "suspended-since": apierror.TenantSuspended, "resumed-since": "",
 		}
 		for name := range want {
 			tenant, key := s.tenantIn(home, name, "")
@@ -139,8 +139,8 @@ func TestRestore_OfAHomeFromBeforeItsFirstCellLearnsWhatEndedThere(t *testing.T)
 		cli.run(0, "tenant", "resume", "resumed-since")
 		s.rejoin(east)
 		for name, code := range want {
-			expect(t, "the copy of "+name+" from an earlier stay", home.query(0, keys[name].Key, "RETURN 1"), refusal.NotReady)
-			cli.run(refusal.ExitConflict, "tenant", "create", name)
+			expect(t, "the copy of "+name+" from an earlier stay", home.query(0, keys[name].Key, "RETURN 1"), apierror.NotReady)
+			cli.run(apierror.ExitConflict, "tenant", "create", name)
 			s.acceptEarlierStay(home, ids[name])
 			for _, via := range s.cells {
 				expect(t, name+" through "+via.name, via.query(0, keys[name].Key, "RETURN 1"), code)
@@ -163,7 +163,7 @@ func TestRestore_StopsAtANameThatHasPassedBetweenLostTenants(t *testing.T) {
 		east.recoverFrom(t, earlier)
 		s.tenantIn(home, "interim", "home")
 		for _, flags := range [][]string{nil, {"--same-tenant"}, {"--into", "interim", "--from-other-tenant"}, {"--name", "look"}} {
-			_, notes := cli.run(refusal.ExitUsage, append([]string{"tenant", "import", backup, "--tenant", "shop"}, flags...)...)
+			_, notes := cli.run(apierror.ExitUsage, append([]string{"tenant", "import", backup, "--tenant", "shop"}, flags...)...)
 			if !strings.Contains(notes, "id:"+first.ID) || !strings.Contains(notes, "id:"+second.ID) {
 				t.Errorf("with %q, the message does not name both tenants: %s", flags, notes)
 			}
@@ -182,7 +182,7 @@ func TestRestore_ChecksANameWhileItsCellIsDown(t *testing.T) {
 		cli.run(0, "tenant", "set", "shop", "--name", "former")
 		cli.run(0, "tenant", "set", "store", "--name", "shop")
 		east.Links.Isolate(east.Nodes[0].Name)
-		cli.run(refusal.ExitUsage, "backup", "restore", backup, "--tenant", "shop", "--name", "yesterday")
+		cli.run(apierror.ExitUsage, "backup", "restore", backup, "--tenant", "shop", "--name", "yesterday")
 	})
 }
 
@@ -201,7 +201,7 @@ func TestRestore_AHomeThatLeavesRemembersKeys(t *testing.T) {
 		if got := cli.bringBack(export); *got.TenantID != shop.ID {
 			t.Errorf("got tenant %s, want %s", *got.TenantID, shop.ID)
 		}
-		expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), apierror.InvalidToken)
 		s.wantNodes(other.Key, 0)
 	})
 }
@@ -271,10 +271,10 @@ func TestRestore_AnOlderExportOfAReturnedTenantRevivesNoKey(t *testing.T) {
 		newer = cli.save("tenant", "export", "shop")
 	}, func(s *service, cli commandLine, key types.Key) {
 		cli.imports(0, newer, "--same-tenant")
-		cli.imports(refusal.ExitConflict, older, "--same-tenant")
+		cli.imports(apierror.ExitConflict, older, "--same-tenant")
 		cli.run(0, "tenant", "delete", "shop", "--yes")
 		cli.imports(0, older, "--same-tenant")
-		expect(s.t, "the revoked key", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(s.t, "the revoked key", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 	})
 }
 
@@ -289,7 +289,7 @@ func TestRestore_ACopyLeavesAMissingTenantItsIDAndStatus(t *testing.T) {
 		if got := cli.bringBack(export); *got.TenantID != *key.TenantID {
 			s.t.Errorf("got tenant %s, want %s", *got.TenantID, *key.TenantID)
 		}
-		expect(s.t, "the tenant's key", s.cells[0].query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+		expect(s.t, "the tenant's key", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.TenantSuspended)
 	})
 }
 
@@ -330,6 +330,6 @@ func TestImport_OfAnotherServicesTenantMayChooseItByANameThatIsTakenHere(t *test
 		}
 		backup := lines[0].save("backup", "create")
 		lines[1].imports(0, backup, "--tenant", "shop", "--same-tenant", "--name", "shop2")
-		wantNote(t, lines[1].imports(refusal.ExitUsage, backup, "--tenant", "shop", "--replace"), "is tenant t2 here")
+		wantNote(t, lines[1].imports(apierror.ExitUsage, backup, "--tenant", "shop", "--replace"), "is tenant t2 here")
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -66,7 +66,7 @@ func TestRestore_AHomeLearnsWhatBecameOfAnImportedTenant(t *testing.T) {
 			time.Sleep(time.Minute)
 			home.recoverFrom(t, earlier)
 			time.Sleep(untilSilent)
-			expect(t, fmt.Sprintf("the key after %q", then), home.query(0, key.Key, "RETURN 1"), map[bool]refusal.Code{true: refusal.NotReady, false: refusal.InvalidToken}[then == "home"])
+			expect(t, fmt.Sprintf("the key after %q", then), home.query(0, key.Key, "RETURN 1"), map[bool]apierror.Code{true: apierror.NotReady, false: apierror.InvalidToken}[then == "home"])
 			if got := cli.bringBack(backup, "--tenant", "id:"+shop.ID); *got.TenantID != shop.ID {
 				t.Errorf("the import made %s beside %s", *got.TenantID, shop.ID)
 			}
@@ -135,7 +135,7 @@ func TestUpgrade_RevokesAKeyThatTwoTenantsStillShare(t *testing.T) {
 			s.wantNodes(shared.Key, 0)
 			s.finalize()
 			for _, via := range s.cells {
-				expect(t, "the shared key through "+via.name, via.query(0, shared.Key, "RETURN 1"), refusal.InvalidToken)
+				expect(t, "the shared key through "+via.name, via.query(0, shared.Key, "RETURN 1"), apierror.InvalidToken)
 			}
 			s.wantNodes(unshared.Key, 0)
 		})
@@ -151,10 +151,10 @@ func TestRestore_KeepsTheGracePeriodOfAKey(t *testing.T) {
 		cli.importKey(export, "--name", "copy")
 		time.Sleep(3 * time.Second)
 		s.lose(east, false, empty)
-		cli.run(refusal.ExitUsage, "tenant", "import", export, "--cell", "home", "--same-tenant")
+		cli.run(apierror.ExitUsage, "tenant", "import", export, "--cell", "home", "--same-tenant")
 		cli.run(0, "tenant", "import", export, "--same-tenant")
 		commandLine{s: abroad, via: abroad.cells[0]}.run(0, "tenant", "import", export, "--same-tenant")
-		for i, want := range []refusal.Code{"", refusal.InvalidToken} {
+		for i, want := range []apierror.Code{"", apierror.InvalidToken} {
 			time.Sleep(time.Duration(i) * 3 * time.Minute)
 			expect(t, "lost", east.query(0, key.Key, "RETURN 1"), want)
 			expect(t, "abroad", abroad.cells[0].query(0, key.Key, "RETURN 1"), want)
@@ -195,7 +195,7 @@ func TestRestore_AHomeLearnsWhatASurvivingCellHasSeen(t *testing.T) {
 		home.recoverFrom(t, earlier)
 		time.Sleep(untilSilent)
 
-		cli.run(refusal.ExitUsage, "tenant", "import", backup, "--tenant", "shop", "--same-tenant")
+		cli.run(apierror.ExitUsage, "tenant", "import", backup, "--tenant", "shop", "--same-tenant")
 		cli.run(0, "key", "revoke", lateKey.KeyID)
 		for id, name := range names {
 			var made types.Tenant
@@ -204,9 +204,9 @@ func TestRestore_AHomeLearnsWhatASurvivingCellHasSeen(t *testing.T) {
 			}
 		}
 		expect(t, "a lost tenant's key", home.query(0, annsKey.Key, "RETURN 1"), "")
-		expect(t, "one that was revoked", home.query(0, lateKey.Key, "RETURN 1"), refusal.InvalidToken)
+		expect(t, "one that was revoked", home.query(0, lateKey.Key, "RETURN 1"), apierror.InvalidToken)
 		cli.bringBack(backup, "--tenant", "gone")
-		expect(t, "the deleted tenant", home.query(0, goneKey.Key, "RETURN 1"), refusal.TenantSuspended)
+		expect(t, "the deleted tenant", home.query(0, goneKey.Key, "RETURN 1"), apierror.TenantSuspended)
 	})
 }
 
@@ -246,7 +246,7 @@ func TestRestore_RevokesAKeyThatItWouldLeaveWithTwoTenants(t *testing.T) {
 		home.recoverFrom(t, earlier)
 		time.Sleep(untilSilent)
 		for _, via := range s.cells {
-			expect(t, "through "+via.name, via.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+			expect(t, "through "+via.name, via.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 		}
 	})
 }
@@ -271,7 +271,7 @@ func TestRevoke_EndsAKeyThatRelease22HasSharedInBothCells(t *testing.T) {
 					time.Sleep(10 * time.Second)
 				}
 				for _, c := range s.cells {
-					expect(t, "through "+c.name, c.query(0, key.Key, "RETURN 1"), refusal.InvalidToken)
+					expect(t, "through "+c.name, c.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
 				}
 			})
 		}

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/scripts/test/size"
@@ -95,7 +95,7 @@ func TestRestore_AFileAddsASuspensionAndLiftsNone(t *testing.T) {
 					}
 					time.Sleep(5 * time.Second)
 					for _, one := range subjects {
-						want := []refusal.Code{"", refusal.TenantSuspended}[heard%2|max(heard, one.shows)%2]
+						want := []apierror.Code{"", apierror.TenantSuspended}[heard%2|max(heard, one.shows)%2]
 						expect(t, one.key.Name, home.query(0, one.key.Key, "RETURN 1"), want)
 					}
 				})
@@ -120,7 +120,7 @@ func TestRestore_AKeyThatOnlyTheArchiveShowsAsRevokedStaysSo(t *testing.T) {
 			cli.bringBack(backup, "--archive", archive, "--to-index", before, "--tenant", "shop")
 			time.Sleep(5 * time.Second)
 			s.wantNodes(kept.Key, 0)
-			expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), refusal.InvalidToken)
+			expect(t, "the revoked key", home.query(0, revoked.Key, "RETURN 1"), apierror.InvalidToken)
 		})
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -83,7 +83,7 @@ func TestImport_KeepsTheSuspensionOfAnImportOfTheLastRelease(t *testing.T) {
 				s.finalize()
 
 				cli.bringBack(export)
-				want := refusal.TenantSuspended
+				want := apierror.TenantSuspended
 				if test.staysActive || test.foreign && test.withoutKeys {
 					want = ""
 				}
@@ -119,18 +119,18 @@ func TestImport_GivesAnIDWithoutAnIdentityToNoOtherCustomer(t *testing.T) {
 
 				into := []string{"--same-tenant", "--into", "id:" + shop.ID}
 				for _, file := range []string{namesake, withoutService(t, namesake), neighbour} {
-					cli.imports(refusal.ExitConflict, append([]string{file}, into...)...)
+					cli.imports(apierror.ExitConflict, append([]string{file}, into...)...)
 				}
 				if fate == "lost" {
-					wantNote(t, cli.imports(refusal.ExitUsage, export, "--same-tenant"), "--into id:"+shop.ID)
+					wantNote(t, cli.imports(apierror.ExitUsage, export, "--same-tenant"), "--into id:"+shop.ID)
 					cli.imports(0, append([]string{export}, into...)...)
 					s.says(home, "GET /admin/tenants/"+shop.ID, "", `"name":"shop"`)
 				} else {
-					wantNote(t, cli.imports(refusal.ExitConflict, append([]string{export}, into...)...), "leave out --into")
+					wantNote(t, cli.imports(apierror.ExitConflict, append([]string{export}, into...)...), "leave out --into")
 					cli.bringBack(export)
 					s.says(home, "GET /admin/tenants/"+shop.ID, "", `^404`)
 				}
-				expect(t, "its key", home.query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+				expect(t, "its key", home.query(0, key.Key, "RETURN 1"), apierror.TenantSuspended)
 			})
 		})
 	}
@@ -147,7 +147,7 @@ func TestImport_KnowsALostTenantWithoutKeysByItsServiceIDAndName(t *testing.T) {
 		namesake, _ := exportNamesake(t, shop)
 		s.giveUp(east)
 		s.finalize()
-		wantNote(t, cli.imports(refusal.ExitConflict, namesake, "--same-tenant", "--into", "id:"+shop.ID), "nexus tenant delete")
+		wantNote(t, cli.imports(apierror.ExitConflict, namesake, "--same-tenant", "--into", "id:"+shop.ID), "nexus tenant delete")
 		cli.imports(0, export, "--same-tenant", "--into", "id:"+shop.ID)
 		s.says(home, "GET /admin/tenants/"+shop.ID, "", `"name":"shop"`)
 	})
@@ -177,7 +177,7 @@ func TestImport_OfAFirstTenantKeepsTheSuspensionOfTheLastOneWithItsKey(t *testin
 				s.deleteTenant(second)
 				s.finalize()
 				cli.bringBack(ofFirst)
-				expect(t, "its key", single.query(0, key.Key, "RETURN 1"), refusal.TenantSuspended)
+				expect(t, "its key", single.query(0, key.Key, "RETURN 1"), apierror.TenantSuspended)
 			})
 		})
 	}
@@ -192,7 +192,7 @@ func TestImport_BetweenTwoFinalizationsNamesTheCellThatItWaitsFor(t *testing.T) 
 		s.says(home, "GET /admin/keys/any", "", `^404`)
 		cli.run(0, "upgrade", "finalize")
 		for _, intent := range []string{"--replace", "--same-tenant", "--name=copy"} {
-			wantNote(t, cli.imports(refusal.ExitConflict, export, intent), "Cell east is below feature level")
+			wantNote(t, cli.imports(apierror.ExitConflict, export, intent), "Cell east is below feature level")
 		}
 		s.says(home, "GET /admin/keys/any", "", `^409.*need the nexus command of release 0.24.0`)
 	})

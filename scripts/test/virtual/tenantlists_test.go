@@ -12,8 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -118,7 +118,7 @@ func TestTenants_AJobOfNamedTenantsNeedsOnlyTheirCells(t *testing.T) {
 		s.tenantIn(home, "up", "home")
 		s.tenantIn(home, "down", "east")
 		east.Links.Isolate(east.Nodes[0].Name)
-		for name, exit := range map[string]int{"up": 0, "down": refusal.ExitUnavailable} {
+		for name, exit := range map[string]int{"up": 0, "down": apierror.ExitUnavailable} {
 			commandLine{s: s, via: home}.run(exit, "tenant", "migrations", "apply", migrationsWith(t, "CREATE ()"), "--tenant", name)
 		}
 	})

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -60,7 +60,7 @@ func (c *Resolver) WaitBookmark(ctx context.Context, tenant tenancy.ID, text str
 		return 0, err
 	}
 	if err := c.node.WaitApplied(ctx, position.Index); err != nil {
-		return 0, refusal.New(refusal.Stale, "This node did not reach the bookmark's position within the query's time limit")
+		return 0, apierror.New(apierror.Stale, "This node did not reach the bookmark's position within the query's time limit")
 	}
 	return c.machine.Applied(), nil
 }

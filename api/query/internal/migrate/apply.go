@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
@@ -49,7 +49,7 @@ type List struct {
 
 // Error is the error of a call, with what it has done before.
 type Error struct {
-	Cause *refusal.Error
+	Cause *apierror.Error
 	// Script is the name of the script at fault, or "". The position of the cause is within it.
 	Script string
 	// Report is nil if the list was not compared with the record, or does not fit it.
@@ -149,7 +149,7 @@ type doubt struct {
 
 // report notes the failure of an attempt at a version, and returns the error that the client gets if no other attempt follows.
 func (d *doubt) report(version migration.Version, failed error) error {
-	if refusal.CodeOf(failed) == refusal.UnknownOutcome {
+	if apierror.CodeOf(failed) == apierror.UnknownOutcome {
 		d.version = version
 		d.err = failed
 	}
@@ -161,10 +161,10 @@ func (d *doubt) report(version migration.Version, failed error) error {
 
 // isLost reports whether a write may succeed if it is sent again at once. Its step makes that safe.
 func isLost(err error) bool {
-	return slices.Contains([]refusal.Code{refusal.UnknownOutcome, refusal.Conflict}, refusal.CodeOf(err))
+	return slices.Contains([]apierror.Code{apierror.UnknownOutcome, apierror.Conflict}, apierror.CodeOf(err))
 }
 
-var errReplaced = refusal.New(refusal.Conflict, "The database was restored, or dropped and created again, during the migrations")
+var errReplaced = apierror.New(apierror.Conflict, "The database was restored, or dropped and created again, during the migrations")
 
 func (c *call) readAgain(ctx context.Context, at fsm.Place) (*migration.Record, error) {
 	if now, err := c.find(ctx, c.Principal, tenancy.FunctionSchemaWrite, c.Database); err != nil {
@@ -293,7 +293,7 @@ func (c *call) admit(ctx context.Context) error {
 // advise tells how to go on after a statement has failed because of this database's data or its size. The databases that have applied
 // the script would refuse a plain edit.
 func (c *call) advise(failure *Error, work *migration.Work) *Error {
-	ofData := []refusal.Code{refusal.ConstraintViolation, refusal.AlreadyExists, refusal.QuerySemantic, refusal.QueryType, refusal.QueryLimitExceeded}
+	ofData := []apierror.Code{apierror.ConstraintViolation, apierror.AlreadyExists, apierror.QuerySemantic, apierror.QueryType, apierror.QueryLimitExceeded}
 	if cause := failure.Cause; work.Script != nil && slices.Contains(ofData, cause.Code) {
 		advice := "repair the data and send the script again, or correct it from this statement on; " + migration.CorrectionHint(work.Script.Checksum())
 		if c.inBatches[work.Statement] != nil { // another database may be between its batches, and accepts no other text
@@ -312,9 +312,9 @@ func (c *call) failure(script *migration.Script, s *migration.Statement, err err
 	}
 	where := fmt.Sprintf("Script %.200q", script.Name)
 	if s != nil {
-		at := refusal.Position{Line: s.Line, Column: s.Column}
+		at := apierror.Position{Line: s.Line, Column: s.Column}
 		if within := cause.Position; within != nil && within.Line > 1 {
-			at = refusal.Position{Line: s.Line + within.Line - 1, Column: within.Column}
+			at = apierror.Position{Line: s.Line + within.Line - 1, Column: within.Column}
 		} else if within != nil {
 			at.Column += within.Column - 1
 		}

@@ -10,8 +10,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -56,7 +56,7 @@ func (c *call) checkBatches(tree *ast.Query, parameters []string) (*batched, err
 		size, _ = c.Parameters.Lookup(given.Name)
 	}
 	if size.Kind() != value.KindInt || size.Int() < 1 || size.Int() > maxBatchSize {
-		return nil, refusal.New(refusal.BadRequest, "In a migration, OF … ROWS takes a number or a parameter from 1 to %d", maxBatchSize)
+		return nil, apierror.New(apierror.BadRequest, "In a migration, OF … ROWS takes a number or a parameter from 1 to %d", maxBatchSize)
 	}
 	values := sha256.New()
 	for _, name := range parameters {
@@ -97,7 +97,7 @@ func (c *call) writeBatches(ctx context.Context, work *migration.Work, b *batche
 		if summary, err = c.writeBatch(ctx, b, without(ids[from:done], b.skipped), step); err == nil {
 			work.Advance(step)
 			stats.Add(summary.Stats)
-		} else if refusal.CodeOf(err) == refusal.QueryLimitExceeded && done-from > 1 { // the rows may be heavier in this database
+		} else if apierror.CodeOf(err) == apierror.QueryLimitExceeded && done-from > 1 { // the rows may be heavier in this database
 			b.size = (done - from) / 2
 			done, err = from, nil
 		}

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -18,7 +18,7 @@ import (
 func (c *call) read() error {
 	defer c.Load.Yield()
 	if err := migration.CheckCount(len(c.Scripts)); err != nil {
-		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+		return apierror.New(apierror.BadRequest, "%s", apierror.Sentence(err.Error()))
 	}
 	for _, given := range c.Scripts {
 		if err := c.readScript(given); err != nil {
@@ -29,7 +29,7 @@ func (c *call) read() error {
 		return err
 	}
 	if err := migration.CheckNames(c.scripts); err != nil {
-		return refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error()))
+		return apierror.New(apierror.BadRequest, "%s", apierror.Sentence(err.Error()))
 	}
 	return nil
 }
@@ -51,7 +51,7 @@ func (c *call) readScript(given types.MigrationScript) error {
 	case stopped != nil:
 		return stopped
 	case err != nil:
-		return c.failure(&script, nil, refusal.New(refusal.BadRequest, "%s", refusal.Sentence(err.Error())))
+		return c.failure(&script, nil, apierror.New(apierror.BadRequest, "%s", apierror.Sentence(err.Error())))
 	}
 	c.scripts = append(c.scripts, script)
 	return nil
@@ -91,13 +91,13 @@ func (c *call) checkStatement(s *migration.Statement) (writes bool, err error) {
 	case err != nil:
 		return false, err
 	case query.Kind() == cypher.KindDatabase:
-		return false, refusal.New(refusal.BadRequest, "A migration and its record are in one database, so it cannot create, alter or drop one")
+		return false, apierror.New(apierror.BadRequest, "A migration and its record are in one database, so it cannot create, alter or drop one")
 	case tree.Use != nil:
-		return false, refusal.New(refusal.BadRequest, "A migration and its record are in one database: name that in the request instead of USE")
+		return false, apierror.New(apierror.BadRequest, "A migration and its record are in one database: name that in the request instead of USE")
 	}
 	for _, name := range query.Parameters() {
 		if _, given := c.Parameters.Lookup(name); !given {
-			return false, refusal.New(refusal.ParameterMissing, "The parameter $%s has no value", name)
+			return false, apierror.New(apierror.ParameterMissing, "The parameter $%s has no value", name)
 		}
 	}
 	if query.InTransactions() {

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/refusal"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -128,7 +128,7 @@ func (c *Catalog) remove(tenant tenancy.ID, k key) {
 // put adds a projection, or replaces one by another that is no smaller. limit is the tenant's memory limit; 0 for none.
 func (c *Catalog) put(tenant tenancy.ID, k key, p fn.Projection, limit int64) error {
 	if c.term == 0 {
-		return refusal.New(refusal.NotReady, "The leader has changed: project the graph again")
+		return apierror.New(apierror.NotReady, "The leader has changed: project the graph again")
 	}
 	h, e := c.tenants[tenant], c.find(tenant, k)
 	if h == nil {
@@ -141,11 +141,11 @@ func (c *Catalog) put(tenant tenancy.ID, k key, p fn.Projection, limit int64) er
 	more := max(0, max(p.Bytes(), MinBytes)-e.bytes)
 	switch {
 	case e.projection == nil && len(h.entries) == MaxPerTenant:
-		return refusal.New(refusal.QueryLimitExceeded, "A tenant can have %d projections: remove one with gds.graph.drop", MaxPerTenant)
+		return apierror.New(apierror.QueryLimitExceeded, "A tenant can have %d projections: remove one with gds.graph.drop", MaxPerTenant)
 	case limit > 0 && h.bytes+more > limit:
-		return refusal.New(refusal.QueryLimitExceeded, "The tenant's projections would take %d bytes, and max_query_memory_bytes allows %d: remove one with gds.graph.drop", h.bytes+more, limit)
+		return apierror.New(apierror.QueryLimitExceeded, "The tenant's projections would take %d bytes, and max_query_memory_bytes allows %d: remove one with gds.graph.drop", h.bytes+more, limit)
 	case !c.makeRoom(h.bytes+more, more):
-		return refusal.New(refusal.QueryLimitExceeded, "The leader has %d bytes for the projections of all tenants, and this one would exceed its share: remove one with gds.graph.drop", c.budget)
+		return apierror.New(apierror.QueryLimitExceeded, "The leader has %d bytes for the projections of all tenants, and this one would exceed its share: remove one with gds.graph.drop", c.budget)
 	}
 	if err := e.memory.Reserve(e.bytes + more); err != nil {
 		return err

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 )
@@ -46,13 +46,13 @@ func RemoteError(err error) error {
 		return leader.Missed(err)
 	}
 	if failure.TooLarge != "" {
-		return refusal.New(refusal.PayloadTooLarge, "%s", refusal.Sentence(failure.TooLarge))
+		return apierror.New(apierror.PayloadTooLarge, "%s", apierror.Sentence(failure.TooLarge))
 	}
-	var refused refusal.Error
+	var refused apierror.Error
 	if err := wire.Unmarshal(failure.Encoded, &refused); err != nil {
 		return fmt.Errorf("decode a peer's error: %w", err)
 	}
-	if refused.Code == refusal.NoLeader {
+	if refused.Code == apierror.NoLeader {
 		return fmt.Errorf("%w: %w", leader.ErrNotTaken, &refused)
 	}
 	return &refused
@@ -60,8 +60,8 @@ func RemoteError(err error) error {
 
 // IsUnknownOutcome reports whether err has the code UNKNOWN_OUTCOME.
 func IsUnknownOutcome(err error) bool {
-	var refused *refusal.Error
-	return errors.As(err, &refused) && refused.Code == refusal.UnknownOutcome
+	var refused *apierror.Error
+	return errors.As(err, &refused) && refused.Code == apierror.UnknownOutcome
 }
 
 // GuardedSink wraps a sink so that a response is either delivered or abandoned, but never both. It is safe for concurrent use.

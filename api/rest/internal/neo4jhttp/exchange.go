@@ -12,11 +12,11 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
@@ -173,7 +173,7 @@ func (x *Exchange) execute(ctx context.Context) error {
 	}
 	read, valid := isReadMode(x.Request.Header.Get(headerAccessMode))
 	if !valid {
-		return newFailure(refusal.BadRequest, 0, neostatus.CodeInvalid, "The header Access-Mode must be WRITE or READ")
+		return newFailure(apierror.BadRequest, 0, neostatus.CodeInvalid, "The header Access-Mode must be WRITE or READ")
 	}
 	in.options.readOnly = in.options.readOnly || read
 	x.readOnly = in.options.readOnly

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/tx"
 )
 
@@ -18,30 +18,30 @@ type failure struct {
 	// status is that of the response in both interfaces; 0 if each has its own.
 	status int
 	// recorded is what the audit log shows.
-	recorded *refusal.Error
+	recorded *apierror.Error
 }
 
 // Error implements error.
 func (f *failure) Error() string { return f.Code + ": " + f.Message }
 
-func newFailure(recorded refusal.Code, status int, code, message string) *failure {
-	return &failure{neo4jError{code, message}, status, &refusal.Error{Code: recorded}}
+func newFailure(recorded apierror.Code, status int, code, message string) *failure {
+	return &failure{neo4jError{code, message}, status, &apierror.Error{Code: recorded}}
 }
 
 var (
-	errAfterLostBatches = newFailure(refusal.QuerySemantic, 0, "Neo.ClientError.Statement.SemanticError",
+	errAfterLostBatches = newFailure(apierror.QuerySemantic, 0, "Neo.ClientError.Statement.SemanticError",
 		"A statement has not written all of its batches, so the statements after it were not run")
-	errNoTx = newFailure(refusal.NotFound, http.StatusNotFound, neostatus.CodeNoTx,
+	errNoTx = newFailure(apierror.NotFound, http.StatusNotFound, neostatus.CodeNoTx,
 		"Unrecognized transaction id: the transaction was not found. It has ended, expired or was lost with the leader, or another key began it")
-	errTimedOut = newFailure(refusal.QueryLimitExceeded, 0, neostatus.CodeTimedOut,
+	errTimedOut = newFailure(apierror.QueryLimitExceeded, 0, neostatus.CodeTimedOut,
 		"The transaction has been terminated. It took longer than its maximum execution time and was rolled back")
-	errImpersonation = newFailure(refusal.BadRequest, 0, neostatus.CodeOf(refusal.FunctionNotAllowed),
+	errImpersonation = newFailure(apierror.BadRequest, 0, neostatus.CodeOf(apierror.FunctionNotAllowed),
 		"Impersonation (impersonatedUser) is not supported: use a key of the other user")
 )
 
 // notAcceptable is the failure of a request that accepts none of an interface's media types.
 func notAcceptable(message string) *failure {
-	return newFailure(refusal.BadRequest, http.StatusNotAcceptable, neostatus.CodeInvalid, message)
+	return newFailure(apierror.BadRequest, http.StatusNotAcceptable, neostatus.CodeInvalid, message)
 }
 
 // failureOf returns the failure for an error of this package or of the service.
@@ -60,7 +60,7 @@ func (x *Exchange) failureOf(err error) *failure {
 	if x.tx.applied {
 		f.Message = strings.TrimSuffix(f.Message, ".") + ". An earlier statement committed its own batches, and those changes are not rolled back"
 		if neostatus.Retried(f.Code) {
-			f.Code = neostatus.CodeOf(refusal.AnswerLost)
+			f.Code = neostatus.CodeOf(apierror.AnswerLost)
 		}
 	}
 	return &f
@@ -68,14 +68,14 @@ func (x *Exchange) failureOf(err error) *failure {
 
 // isEnded reports whether an error says that another request has ended the transaction. It may come from another node, and
 // then has no cause.
-func isEnded(e *refusal.Error) bool {
-	return e.Code == refusal.NotFound && (e.Detail == refusal.Sentence(tx.ErrEnded.Error()) || e.Detail == refusal.Sentence(tx.ErrEnding.Error()))
+func isEnded(e *apierror.Error) bool {
+	return e.Code == apierror.NotFound && (e.Detail == apierror.Sentence(tx.ErrEnded.Error()) || e.Detail == apierror.Sentence(tx.ErrEnding.Error()))
 }
 
 // ErrorsOf returns the body for a request that was not admitted.
-func ErrorsOf(e *refusal.Error) any {
+func ErrorsOf(e *apierror.Error) any {
 	f := neo4jError(neostatus.Translate(e))
-	if e.Code == refusal.NotFound { // the path, since no database has been looked up yet
+	if e.Code == apierror.NotFound { // the path, since no database has been looked up yet
 		f = neo4jError{neostatus.CodeInvalid, e.Detail + ": name a database, such as neo4j, and use /db/{name}/tx or /db/{name}/query/v2"}
 	}
 	return neo4jErrors{[]neo4jError{f}}

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -68,7 +68,7 @@ func (d *queryDialect) read() (in input, err error) {
 		err = &body.Fault{Detail: `"txMetadata" may take at most 2 KiB: send larger values as parameters`}
 	}
 	if fault, ok := errors.AsType[*body.Fault](err); ok {
-		return in, newFailure(refusal.BadRequest, 0, neostatus.CodeInvalid, refusal.Sentence(fault.Detail))
+		return in, newFailure(apierror.BadRequest, 0, neostatus.CodeInvalid, apierror.Sentence(fault.Detail))
 	}
 	if err == nil && impersonates {
 		return in, errImpersonation

@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/internal/txnumber"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -112,7 +112,7 @@ func (x *Exchange) resume(ctx context.Context) error {
 		return errNoTx
 	}
 	found, err := x.Service.TxNumbers().Resume(ctx, x.Lifecycle.Principal, int32(number))
-	if refusal.CodeOf(err) == refusal.NotFound || err == nil && found.Database != tenancy.CanonicalDatabase(x.Database) {
+	if apierror.CodeOf(err) == apierror.NotFound || err == nil && found.Database != tenancy.CanonicalDatabase(x.Database) {
 		return errNoTx
 	}
 	if err != nil {
@@ -186,7 +186,7 @@ func (x *Exchange) commit(ctx context.Context) error {
 		done, err = x.Service.Transactions().Commit(ctx, x.Lifecycle.Principal, t.id, x.Lifecycle.Started.UnixMilli())
 	}
 	t.bookmark = done.Bookmark
-	if refusal.CodeOf(err) == refusal.UnknownOutcome { // its number has ended with it, so the commit cannot be sent again
+	if apierror.CodeOf(err) == apierror.UnknownOutcome { // its number has ended with it, so the commit cannot be sent again
 		unknown := *x.Service.Explain(err)
 		unknown.Hint = "read what the transaction would have changed before you send it again: it may have been applied"
 		return &unknown

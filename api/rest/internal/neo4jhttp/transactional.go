@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/refusal"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/graph/cypher"
 )
@@ -65,7 +65,7 @@ func (d *transactionalDialect) read() (in input, err error) {
 		})
 	}
 	if fault, ok := errors.AsType[*body.Fault](err); ok {
-		err = newFailure(refusal.BadRequest, 0, codeInvalidFormat, refusal.Sentence(fault.Detail))
+		err = newFailure(apierror.BadRequest, 0, codeInvalidFormat, apierror.Sentence(fault.Detail))
 	}
 	return in, err
 }

@@ -1,4 +1,4 @@
-package refusal
+package apierror
 
 import "github.com/hivellm/nexus/graph"
 

@@ -1,4 +1,4 @@
-// Package refusal defines the errors that clients see: one Error type whose codes stand in one table.
+// Package apierror defines the errors that clients see: one Error type whose codes stand in one table.
 //
 //	New(code, text)       an error with a code of its own
 //	Explainer.Explain     turns an error of a lower package into an Error; an unknown one becomes INTERNAL and is logged
@@ -9,4 +9,4 @@
 //
 // Invariants: a code means the same over HTTP, MCP and on the command line. An Error never contains user data, except what the
 // caller sent.
-package refusal
+package apierror

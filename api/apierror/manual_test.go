@@ -1,4 +1,4 @@
-package refusal
+package apierror
 
 import (
 	"fmt"
@@ -19,7 +19,7 @@ func TestManual_ExplainsEveryCode(t *testing.T) {
 	for _, row := range found {
 		code := Code(row[1])
 		if _, known := codes[code]; !known {
-			t.Errorf("docs/reference/errors.md explains a code that api/refusal/code.go does not have. Delete the row, or correct its code:\n%s", row[0])
+			t.Errorf("docs/reference/errors.md explains a code that api/apierror/code.go does not have. Delete the row, or correct its code:\n%s", row[0])
 		}
 		if explained[code] != "" {
 			t.Errorf("docs/reference/errors.md explains %s twice. Delete one row", code)
@@ -37,7 +37,7 @@ func TestManual_ExplainsEveryCode(t *testing.T) {
 		case "":
 			t.Errorf("docs/reference/errors.md lacks a code. Add it to the table, with its meaning and what to do:\n%s … |", row)
 		default:
-			t.Errorf("docs/reference/errors.md has another status, retry or exit code for %s than api/refusal/code.go. Correct the row:\n%s", code, row)
+			t.Errorf("docs/reference/errors.md has another status, retry or exit code for %s than api/apierror/code.go. Correct the row:\n%s", code, row)
 		}
 	}
 }
