@@ -16,6 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -179,7 +180,7 @@ func TestScenario_HolderAnswersByItsOwnMachine(t *testing.T) {
 			must(t, s.leader, s.key, "RETURN 1 AS x") // waits until its machine has caught up
 			summary, refused := write.summary, new(apierror.Error)
 			if errors.As(write.err, &refused) && refused.Applied != nil {
-				summary.Stats, summary.Bookmark = refused.Applied.Stats, refused.Applied.Bookmark
+				summary.Stats, summary.Bookmark = cypher.Stats(refused.Applied.Stats), refused.Applied.Bookmark
 			}
 			if code(write.err) != one.refused || summary.Stats.NodesCreated != one.created || (summary.Bookmark == "") != (one.created == 0) {
 				t.Errorf("%s: got %+v and error %v, want code %q and %d nodes created", one.query, summary, write.err, one.refused, one.created)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/graph/store"
@@ -25,6 +26,11 @@ type RefusedImportError struct{ Reason string }
 
 // Error implements error.
 func (e *RefusedImportError) Error() string { return e.Reason }
+
+// APIError implements apierror.Coded.
+func (e *RefusedImportError) APIError() *apierror.Error {
+	return apierror.New(apierror.AlreadyExists, "%s", apierror.Sentence(e.Error()))
+}
 
 func refuseImport(format string, args ...any) error {
 	return &RefusedImportError{fmt.Sprintf(format, args...)}

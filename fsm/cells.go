@@ -6,6 +6,7 @@ import (
 	"errors"
 	"iter"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
@@ -16,11 +17,11 @@ import (
 // The errors with which Apply refuses the commands of cells, besides tenancy.ErrStep.
 var (
 	// ErrNotEmpty says that a cluster with tenants tried to become a cell other than the home.
-	ErrNotEmpty = errors.New("a cluster can join as a cell only if it has never had a tenant: start a new one with cell.await_join = true")
+	ErrNotEmpty = apierror.Sentinel(apierror.Conflict, "a cluster can join as a cell only if it has never had a tenant: start a new one with cell.await_join = true")
 	// ErrNotPlaced says that the home has not placed a new tenant in this cell.
-	ErrNotPlaced = errors.New("the home cell has not placed the tenant in this cell")
+	ErrNotPlaced = apierror.Sentinel(apierror.NotReady, "the home cell has not placed the tenant in this cell")
 	// ErrTenantMoving says that a command came after the fence of a move, or before its end. It had no effect.
-	ErrTenantMoving = errors.New("the tenant is moving to another cell; the request had no effect and can be sent again")
+	ErrTenantMoving = apierror.Sentinel(apierror.NotReady, "the tenant is moving to another cell; the request had no effect and can be sent again")
 )
 
 // Suffixes of the records of kind store.Cells.

@@ -3,6 +3,7 @@ package fsm
 import (
 	"errors"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
@@ -26,9 +27,9 @@ const CopyKeepMs = 24 * 60 * 60 * 1000
 
 // The errors with which Apply refuses the commands of a copy.
 var (
-	ErrCopyDuringRestore = errors.New("an operator is restoring the tenant: copy the database afterwards")
-	ErrCopyDuringMove    = errors.New("the tenant is moving to another cell: copy the database afterwards")
-	ErrCopyTargetChanged = errors.New("the database was dropped or replaced meanwhile, and stays as it is")
+	ErrCopyDuringRestore = apierror.Sentinel(apierror.Conflict, "an operator is restoring the tenant: copy the database afterwards")
+	ErrCopyDuringMove    = apierror.Sentinel(apierror.Conflict, "the tenant is moving to another cell: copy the database afterwards")
+	ErrCopyTargetChanged = apierror.Sentinel(apierror.Conflict, "the database was dropped or replaced meanwhile, and stays as it is")
 )
 
 // changedDatabase is the Stats of a database command that has had an effect.

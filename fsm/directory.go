@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/graph/store"
@@ -23,7 +24,7 @@ const (
 const maxAliases = 64
 
 // ErrNotOwner says that the directory has a newer owner of a tenant than the cell that wants to move it.
-var ErrNotOwner = errors.New("the directory has a newer owner of the tenant")
+var ErrNotOwner = apierror.Sentinel(apierror.Conflict, "the directory has a newer owner of the tenant")
 
 // Placement is the directory's record of a tenant. A deleted tenant's record stays, without routes.
 type Placement struct {

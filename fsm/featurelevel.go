@@ -3,6 +3,7 @@ package fsm
 import (
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -25,6 +26,11 @@ func (e *LevelError) Error() string {
 		what = e.What + " need"
 	}
 	return fmt.Sprintf("%s feature level %d, the cluster is at %d: once all nodes run this release, `nexus upgrade finalize` raises it", what, e.Needs, e.Has)
+}
+
+// APIError implements apierror.Coded.
+func (e *LevelError) APIError() *apierror.Error {
+	return apierror.New(apierror.Conflict, "%s", apierror.Sentence(e.Error()))
 }
 
 // Can reports whether the cluster's feature level allows a command.

@@ -3,6 +3,7 @@ package fsm
 import (
 	"errors"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
 )
@@ -10,7 +11,7 @@ import (
 var (
 	// ErrReadOnly says that a database rejects writes because no majority of the voters has the same digest for it
 	// (R18).
-	ErrReadOnly = errors.New("the database is read-only: no majority of the nodes agrees on its contents")
+	ErrReadOnly = apierror.Sentinel(apierror.DatabaseUnavailable, "the database is read-only: no majority of the nodes agrees on its contents")
 )
 
 // health holds the reasons why this node restricts access to a database. It is local to the node and never affects the

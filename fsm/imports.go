@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/graph"
@@ -28,7 +29,7 @@ const firstImportedDatabase = 1 << 24
 const sealedPrefix = "a"
 
 // ErrImportPending says that an import has to wait for something that ends by itself.
-var ErrImportPending = errors.New("the tenant's last import, move or deletion is not finished in this cell: try again")
+var ErrImportPending = apierror.Sentinel(apierror.NotReady, "the tenant's last import, move or deletion is not finished in this cell: try again")
 
 // importing reports whether all of the tenant's data is that of an import.
 func (t *tenant) importing() bool {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -35,6 +36,11 @@ type IndexError struct {
 // Error implements error.
 func (e *IndexError) Error() string {
 	return fmt.Sprintf("indexes of database %s: %v", e.Database, e.Err)
+}
+
+// APIError implements apierror.Coded.
+func (e *IndexError) APIError() *apierror.Error {
+	return apierror.New(apierror.DatabaseUnavailable, "%s", apierror.Sentence(e.Error()))
 }
 
 // Unwrap returns the error of the index build.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -29,7 +30,9 @@ func (m *Machine) Encode(c command.Command) ([]byte, error) {
 }
 
 // ErrNotRaised means that the cluster's data is of an earlier release, and has not been raised to command.MinServedLevel yet.
-var ErrNotRaised = errors.New("the cluster serves no requests until its feature level has been raised")
+var ErrNotRaised = apierror.Define(errors.New("the cluster serves no requests until its feature level has been raised"), func(own, _ error) *apierror.Error {
+	return &apierror.Error{Code: apierror.NotReady, Detail: apierror.Sentence(own.Error()), Hint: "GET /ready says what the cluster waits for"}
+})
 
 // precedesRaise reports whether a command may be proposed below command.MinServedLevel. Every level can apply these.
 func precedesRaise(c command.Command) bool {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/internal/ordered"
 	"github.com/hivellm/nexus/graph/store"
@@ -14,8 +15,8 @@ import (
 
 // The errors of Registry.CheckServed, besides ErrTenantMoving.
 var (
-	ErrTenantLost  = errors.New("the tenant's data was lost with its cell; the service's operator can restore it from a backup")
-	ErrCellRemoved = errors.New("this cell was removed from its service, and serves no tenant")
+	ErrTenantLost  = apierror.Sentinel(apierror.NotReady, "the tenant's data was lost with its cell; the service's operator can restore it from a backup")
+	ErrCellRemoved = apierror.Sentinel(apierror.NotReady, "this cell was removed from its service, and serves no tenant")
 )
 
 // Removed reports whether the home has removed this cell.

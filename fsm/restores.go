@@ -3,10 +3,10 @@ package fsm
 import (
 	"cmp"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -30,11 +30,11 @@ const (
 // The errors with which Apply refuses the commands of a restore in place.
 var (
 	// ErrSetUnknown says that the tenant has no such prepared or retained set.
-	ErrSetUnknown = errors.New("the tenant has no such restore: it was swapped in, discarded or superseded by another, or it has expired")
+	ErrSetUnknown = apierror.Sentinel(apierror.NotFound, "the tenant has no such restore: it was swapped in, discarded or superseded by another, or it has expired")
 	// ErrTargetWritten says that a guarded swap would replace other data than it expects.
-	ErrTargetWritten = errors.New("the database was written while its copy was prepared, and stays as it is")
+	ErrTargetWritten = apierror.Sentinel(apierror.AlreadyExists, "the database was written while its copy was prepared, and stays as it is")
 	// ErrTooManySets says that a restore would exceed MaxRetainedSets.
-	ErrTooManySets = fmt.Errorf("the tenant already has %d replaced states: discard one with `nexus tenant restores discard`", MaxRetainedSets)
+	ErrTooManySets = apierror.Sentinel(apierror.AlreadyExists, "the tenant already has %d replaced states: discard one with `nexus tenant restores discard`", MaxRetainedSets)
 )
 
 // restoreBatch prepares, swaps and discards the database sets of restores in place.

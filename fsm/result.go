@@ -1,8 +1,7 @@
 package fsm
 
 import (
-	"errors"
-
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -46,8 +45,8 @@ type IdempotencyRecord struct {
 
 // ErrConflict says that the command was created in another Raft term, or against a database version that is no
 // longer current. It had no effect and may be retried.
-var ErrConflict = errors.New("the command was created in another term or against an outdated database version")
+var ErrConflict = apierror.Sentinel(apierror.Conflict, "the command was created in another term or against an outdated database version")
 
 // ErrDamaged says that this node cannot serve a database, because its records are corrupt or its digest differs
 // from that of a majority of the voters. Other nodes serve the database while this copy is repaired (R18).
-var ErrDamaged = errors.New("this node's copy of the database is damaged and is being repaired from another node")
+var ErrDamaged = apierror.Sentinel(apierror.DatabaseUnavailable, "this node's copy of the database is damaged and is being repaired from another node")

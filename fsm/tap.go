@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"sync"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
@@ -18,7 +18,7 @@ import (
 const maxTapBytes = 128 << 20
 
 // ErrTapOverflow says that a Tap has missed a change.
-var ErrTapOverflow = fmt.Errorf("the tenant's changes did not fit into the %d MiB that wait to be sent, or a large write had already begun", maxTapBytes>>20)
+var ErrTapOverflow = apierror.Sentinel(apierror.Conflict, "the tenant's changes did not fit into the %d MiB that wait to be sent, or a large write had already begun", maxTapBytes>>20)
 
 // Tap collects the changes of one tenant as this node applies them, for the source of a move. It has no effect on Apply. It is
 // safe for concurrent use.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -16,7 +17,7 @@ var ErrMalformed = errors.New("malformed")
 
 // ErrBuilding says that a constraint cannot be checked on this node yet, because its index is still being built. The
 // write may succeed later.
-var ErrBuilding = errors.New("its index is being built on this node")
+var ErrBuilding = apierror.Overload("indexes", "its index is being built on this node")
 
 // EntityKind distinguishes nodes and relationships.
 type EntityKind uint8
@@ -48,6 +49,28 @@ const LimitNameBytes = "name bytes"
 
 func (e *LimitError) Error() string {
 	return fmt.Sprintf("the limit of %d %s is exceeded (%d)", e.Max, e.Limit, e.Found)
+}
+
+// APIError implements apierror.Coded. Splitting the write helps only with the limits of a write.
+func (e *LimitError) APIError() *apierror.Error {
+	remedy := "split the write, for example by passing fewer rows to UNWIND"
+	switch e.Limit {
+	case LimitNameBytes:
+		return apierror.New(apierror.QueryLimitExceeded, "A name may have at most %d bytes, but one has %d", e.Max, e.Found)
+	case LimitIndexBytes:
+		remedy = "write less at once, or drop indexes that cover large values"
+	case LimitIndexes:
+		remedy = "drop an index or a uniqueness constraint, or use another database"
+	case LimitConstraints:
+		remedy = "drop a constraint, or use another database"
+	case "property bytes":
+		remedy = "store a shorter value, or divide it among several nodes"
+	case "record bytes":
+		remedy = "move some properties of the node or relationship to another node"
+	case "labels", "relationship types", "property keys":
+		remedy = "keep what varies in the values of properties instead of in names, or use another database"
+	}
+	return apierror.New(apierror.QueryLimitExceeded, "%s; %s", apierror.Sentence(e.Error()), remedy)
 }
 
 // NotFoundError says that the object to change does not exist. What is "node", "relationship", "index" or "constraint";

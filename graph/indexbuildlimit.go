@@ -3,6 +3,8 @@ package graph
 import (
 	"errors"
 	"slices"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // The memory of a vector or full-text index depends on its contents, and may be several times the estimate by which its
@@ -10,7 +12,9 @@ import (
 
 // ErrIndexTooLarge says that a vector or full-text index has failed on this node. It is built again when its database is
 // loaded next.
-var ErrIndexTooLarge = errors.New("the index does not fit in this node's memory.budget, or in the memory that max_storage_bytes allows: drop it, or have that limit raised")
+var ErrIndexTooLarge = apierror.Define(errors.New("the index does not fit in this node's memory.budget, or in the memory that max_storage_bytes allows: drop it, or have that limit raised"), func(_, whole error) *apierror.Error {
+	return apierror.New(apierror.QueryLimitExceeded, "%s", apierror.Sentence(whole.Error()))
+})
 
 // LimitMemory sets a function that Run asks regularly whether there is room for the version with what is built so far.
 func (b *Build) LimitMemory(fits func(bytes uint64) bool) { b.fits = fits }

@@ -5,12 +5,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strconv"
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -42,11 +42,11 @@ const (
 var (
 	// ErrEventSignature says that an event's signature or time is invalid, or that it is a replay. The sender does not
 	// learn which.
-	ErrEventSignature = errors.New("the event has no valid signature of the hub")
+	ErrEventSignature = apierror.Sentinel(apierror.InvalidToken, "the event has no valid signature of the hub")
 	// ErrEventBody says that a signed body is not a valid event.
-	ErrEventBody = errors.New("the event's body is invalid")
+	ErrEventBody = apierror.Sentinel(apierror.BadRequest, "the event's body is invalid")
 	// ErrEventOverload says that there are too many events to remember their nonces.
-	ErrEventOverload = errors.New("too many events")
+	ErrEventOverload = apierror.Sentinel(apierror.Overloaded, "too many events")
 )
 
 // SignedEvent is an unverified event.

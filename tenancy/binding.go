@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 const (
@@ -192,6 +194,11 @@ type BindingError struct {
 // Error implements error.
 func (e *BindingError) Error() string {
 	return fmt.Sprintf("the credential is bound to %s, and cannot use %s", e.Binding.describe(), e.Wanted)
+}
+
+// APIError implements apierror.Coded.
+func (e *BindingError) APIError() *apierror.Error {
+	return apierror.New(apierror.FunctionNotAllowed, "%s", apierror.Sentence(e.Error()))
 }
 
 // storedBinding is the encoding of a Binding.

@@ -1,6 +1,10 @@
 package tenancy
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/hivellm/nexus/api/apierror"
+)
 
 // DatabaseID is the number of a database within its tenant. A new tenant has database 0, "default". The log assigns the
 // other numbers and never reuses them.
@@ -50,6 +54,11 @@ type DatabaseNameError struct {
 func (e *DatabaseNameError) Error() string {
 	return fmt.Sprintf("%q is not a valid database name: expected a lower-case letter, then at most %d lower-case letters, digits, \"_\" or \"-\"",
 		e.Name, MaxDatabaseName-1)
+}
+
+// APIError implements apierror.Coded.
+func (e *DatabaseNameError) APIError() *apierror.Error {
+	return apierror.New(apierror.BadRequest, "%s", e.Error())
 }
 
 func isLower(c byte) bool { return c >= 'a' && c <= 'z' }

@@ -3,23 +3,25 @@ package tenancy
 import (
 	"errors"
 	"fmt"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // Errors of the gate. api/apierror maps them to codes.
 var (
 	// ErrAuthenticationRequired means that no credential was given.
-	ErrAuthenticationRequired = errors.New("an API key is required")
+	ErrAuthenticationRequired = apierror.Sentinel(apierror.AuthenticationRequired, "an API key is required")
 	// ErrInvalidToken means that a credential is malformed, unknown, wrong, of another kind than its record, revoked or
 	// expired. Callers are not told which.
-	ErrInvalidToken = errors.New("the API key is not valid")
+	ErrInvalidToken = apierror.Sentinel(apierror.InvalidToken, "the API key is not valid")
 	// ErrAuthStale means that this node has been without contact to the leader for too long to authorize.
-	ErrAuthStale = errors.New("this node has lost contact with the leader, and its keys may be out of date")
+	ErrAuthStale = apierror.Sentinel(apierror.AuthStale, "this node has lost contact with the leader, and its keys may be out of date")
 	// ErrClusterNotReady means that the cluster has no registry yet: ClusterInit is not applied here.
-	ErrClusterNotReady = errors.New("the cluster is not initialized yet")
+	ErrClusterNotReady = apierror.Sentinel(apierror.NotReady, "the cluster is not initialized yet")
 	// ErrTenantSuspended means that the principal's tenant is suspended.
-	ErrTenantSuspended = errors.New("the tenant is suspended")
+	ErrTenantSuspended = apierror.Sentinel(apierror.TenantSuspended, "the tenant is suspended")
 	// ErrControlPlaneExpired means that the last contact with the control plane is too long ago to allow the call.
-	ErrControlPlaneExpired = errors.New("the cluster has had no contact with HiveHub for too long")
+	ErrControlPlaneExpired = apierror.Sentinel(apierror.ControlPlaneExpired, "the cluster has had no contact with HiveHub for too long")
 	// ErrFunctionNotAllowed matches every [*FunctionNotAllowedError].
 	ErrFunctionNotAllowed = errors.New("the API key does not have this permission")
 )
@@ -30,6 +32,11 @@ type FunctionNotAllowedError struct{ Function Function }
 // Error implements error.
 func (e *FunctionNotAllowedError) Error() string {
 	return fmt.Sprintf("the API key does not have the permission %s", e.Function)
+}
+
+// APIError implements apierror.Coded.
+func (e *FunctionNotAllowedError) APIError() *apierror.Error {
+	return &apierror.Error{Code: apierror.FunctionNotAllowed, Detail: apierror.Sentence(e.Error()), Function: e.Function.Name()}
 }
 
 // Is matches ErrFunctionNotAllowed.
@@ -50,4 +57,9 @@ func (e *FunctionNameError) Error() string {
 		return fmt.Sprintf("allowed_functions: there is no permission %q", e.Name)
 	}
 	return fmt.Sprintf("allowed_functions: %q cannot be granted to a key with the role %s", e.Name, e.Role)
+}
+
+// APIError implements apierror.Coded.
+func (e *FunctionNameError) APIError() *apierror.Error {
+	return apierror.New(apierror.BadRequest, "%s", e.Error())
 }

@@ -2,13 +2,15 @@ package tenancy
 
 import (
 	"cmp"
-	_ "embed" // plans.toml
+	_ "embed"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/pelletier/go-toml/v2"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // PlanUnlimited is the plan of a tenant that is created through /admin without one.
@@ -66,6 +68,11 @@ type UnknownPlanError struct {
 // Error implements error.
 func (e *UnknownPlanError) Error() string {
 	return fmt.Sprintf("unknown plan %q: expected one of %s", e.Plan, cmp.Or(e.known, planNames(plansTable())))
+}
+
+// APIError implements apierror.Coded.
+func (e *UnknownPlanError) APIError() *apierror.Error {
+	return apierror.New(apierror.BadRequest, "%s", e.Error())
 }
 
 // ParsePlans parses a table of plans: [[plan]] with a name and every limit, each a non-negative integer or "none". Missing,

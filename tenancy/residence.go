@@ -1,6 +1,6 @@
 package tenancy
 
-import "errors"
+import "github.com/hivellm/nexus/api/apierror"
 
 // Phase is where a tenant stands in one cell. The numbers are stored.
 type Phase uint8
@@ -108,7 +108,7 @@ type Step struct {
 }
 
 // ErrStep says that a step does not apply to the tenant's phase, or belongs to another attempt.
-var ErrStep = errors.New("the move of the tenant is not at this step")
+var ErrStep = apierror.Sentinel(apierror.Conflict, "the move of the tenant is not at this step")
 
 // After returns the residence after a step, or ErrStep.
 func (r Residence) After(s Step) (Residence, error) {

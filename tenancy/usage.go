@@ -1,6 +1,10 @@
 package tenancy
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/hivellm/nexus/api/apierror"
+)
 
 // Quota is the name of a limit in errors and answers.
 type Quota string
@@ -74,6 +78,15 @@ func (e *QuotaError) Error() string {
 		text += ". Expiry is paused in a database of the tenant: CALL db.expiry.status() shows what is overdue"
 	}
 	return text
+}
+
+// APIError implements apierror.Coded.
+func (e *QuotaError) APIError() *apierror.Error {
+	out := &apierror.Error{Code: apierror.StorageQuotaExceeded, Detail: apierror.Sentence(e.Error()), Quota: string(e.Quota), Limit: e.Limit, Used: e.Used}
+	if e.Quota == QuotaResidentBytes {
+		out.Hint = "this is the cluster's limit for one database, whatever the plan: delete data, or ask the operator to raise max_database_bytes (nexus cluster limits)"
+	}
+	return out
 }
 
 // CheckGrowth returns an error if a change from before to after grows a usage beyond its limit. It checks databases, nodes,

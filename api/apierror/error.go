@@ -6,8 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/api/types"
 )
 
 // Error is an error as clients see it: a code and what helps to fix the problem. It is sent between nodes as it is, so
@@ -45,7 +44,7 @@ type More struct {
 	// Batches is how many batches of a query with CALL { … } IN TRANSACTIONS were committed before the error.
 	Batches uint64
 	// Condition says more exactly what went wrong, for Bolt; nil for most errors.
-	Condition *ast.Condition
+	Condition *Condition
 }
 
 // Extension implements wire.Extended.
@@ -63,7 +62,7 @@ type CypherError struct {
 
 // Applied is what remains of the result of an applied write.
 type Applied struct {
-	Stats    cypher.Stats
+	Stats    types.QueryStats
 	Bookmark string
 }
 
@@ -133,7 +132,7 @@ func clip(text string) string {
 func (e *Error) clipTexts() {
 	e.Detail, e.Hint = clip(e.Detail), clip(e.Hint)
 	if c := e.More.Condition; c != nil && slices.ContainsFunc(c.Arguments, func(text string) bool { return len(text) > maxTextBytes }) {
-		e.More.Condition = ast.NewCondition(c.Name)
+		e.More.Condition = NewCondition(c.Name)
 		for _, text := range c.Arguments {
 			e.More.Condition.Arguments = append(e.More.Condition.Arguments, clip(text))
 		}

@@ -1,4 +1,4 @@
-package apierror
+package apierror_test
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/running"
@@ -22,19 +23,19 @@ import (
 func TestExplain_CodesOfRareErrors(t *testing.T) {
 	for _, c := range []struct {
 		err  error
-		want Code
+		want apierror.Code
 	}{
-		{running.ErrFull, Overloaded}, {running.ErrMemory, Overloaded}, {meter.ErrFull, Overloaded}, {fsm.ErrMemoryFull, Overloaded},
-		{fsm.ErrIdempotencyFull, Overloaded}, {graph.ErrBuilding, Overloaded}, {lane.ErrReserved, Overloaded}, {lane.ErrQueueFull, Overloaded},
-		{tx.ErrTooMany, Overloaded}, {tx.ErrBusy, Overloaded}, {meter.ErrNoUnits, RateLimitExceeded}, {meter.ErrRate, RateLimitExceeded},
-		{&fsm.IndexError{}, DatabaseUnavailable}, {&fsm.TooBigError{}, DatabaseUnavailable}, {&fsm.TooBigError{Growth: true}, Overloaded},
-		{&graph.LimitError{}, QueryLimitExceeded}, {&tx.LimitError{}, QueryLimitExceeded}, {context.Canceled, QueryLimitExceeded},
-		{context.DeadlineExceeded, QueryLimitExceeded}, {lane.ErrExpired, QueryLimitExceeded}, {&cypher.LimitError{Limit: "memory", Value: 1}, QueryLimitExceeded},
-		{&tenancy.FunctionNameError{Name: "no.such"}, BadRequest}, {&tenancy.FunctionNameError{Name: "backup", Known: true}, BadRequest},
-		{&tenancy.DatabaseNameError{Name: "No"}, BadRequest}, {&tenancy.UnknownPlanError{Plan: "golden"}, BadRequest},
-		{&cypher.Error{Type: cypher.SyntaxError, Detail: cypher.DetailAlreadyExists}, AlreadyExists},
+		{running.ErrFull, apierror.Overloaded}, {running.ErrMemory, apierror.Overloaded}, {meter.ErrFull, apierror.Overloaded}, {fsm.ErrMemoryFull, apierror.Overloaded},
+		{fsm.ErrIdempotencyFull, apierror.Overloaded}, {graph.ErrBuilding, apierror.Overloaded}, {lane.ErrReserved, apierror.Overloaded}, {lane.ErrQueueFull, apierror.Overloaded},
+		{tx.ErrTooMany, apierror.Overloaded}, {tx.ErrBusy, apierror.Overloaded}, {meter.ErrNoUnits, apierror.RateLimitExceeded}, {meter.ErrRate, apierror.RateLimitExceeded},
+		{&fsm.IndexError{}, apierror.DatabaseUnavailable}, {&fsm.TooBigError{}, apierror.DatabaseUnavailable}, {&fsm.TooBigError{Growth: true}, apierror.Overloaded},
+		{&graph.LimitError{}, apierror.QueryLimitExceeded}, {&tx.LimitError{}, apierror.QueryLimitExceeded}, {context.Canceled, apierror.QueryLimitExceeded},
+		{context.DeadlineExceeded, apierror.QueryLimitExceeded}, {lane.ErrExpired, apierror.QueryLimitExceeded}, {&cypher.LimitError{Limit: "memory", Value: 1}, apierror.QueryLimitExceeded},
+		{&tenancy.FunctionNameError{Name: "no.such"}, apierror.BadRequest}, {&tenancy.FunctionNameError{Name: "backup", Known: true}, apierror.BadRequest},
+		{&tenancy.DatabaseNameError{Name: "No"}, apierror.BadRequest}, {&tenancy.UnknownPlanError{Plan: "golden"}, apierror.BadRequest},
+		{&cypher.Error{Type: cypher.SyntaxError, Detail: cypher.DetailAlreadyExists}, apierror.AlreadyExists},
 	} {
-		got := explainTyped(c.err)
+		got := apierror.Of(c.err)
 		if got == nil || got.Code != c.want {
 			t.Errorf("%v is explained as %v, want code %s", c.err, got, c.want)
 			continue
@@ -43,7 +44,7 @@ func TestExplain_CodesOfRareErrors(t *testing.T) {
 			t.Errorf("%v: %s has no RetryAfter", c.err, got.Code)
 		}
 	}
-	if got := Code("NO_SUCH").Traits(); got != Internal.Traits() {
+	if got := apierror.Code("NO_SUCH").Traits(); got != apierror.Internal.Traits() {
 		t.Errorf("an unknown code has traits %+v, want those of INTERNAL", got)
 	}
 }
@@ -51,10 +52,10 @@ func TestExplain_CodesOfRareErrors(t *testing.T) {
 // Internal errors may contain file names and data of other tenants.
 func TestExplain_InternalErrorsAreLoggedNotShown(t *testing.T) {
 	var log strings.Builder
-	x := NewExplainer(slog.New(slog.NewTextHandler(&log, nil)))
+	x := apierror.NewExplainer(slog.New(slog.NewTextHandler(&log, nil)))
 	const secret = "read /data/n1: torn page"
 	shown := x.Explain(errors.New(secret))
-	if shown.Code != Internal || strings.Contains(shown.Error()+shown.Hint, "page") || !strings.Contains(log.String(), secret) {
+	if shown.Code != apierror.Internal || strings.Contains(shown.Error()+shown.Hint, "page") || !strings.Contains(log.String(), secret) {
 		t.Errorf("the client sees %q and the log %q, want %q in the log only", shown, log.String(), secret)
 	}
 }

@@ -22,3 +22,20 @@ type TimeLimitError struct {
 func (e *TimeLimitError) Error() string {
 	return fmt.Sprintf("the query exceeded its limit %s of %d", e.Name, e.Ms)
 }
+
+// APIError implements Coded.
+func (e *TimeLimitError) APIError() *Error {
+	return &Error{Code: QueryLimitExceeded, Detail: Sentence(e.Error()), Quota: e.Name, Limit: e.Ms, Used: e.Ms, Hint: hintTime}
+}
+
+// TimedOut returns the error for a time limit whose name is not known.
+func TimedOut() *Error { return New(QueryLimitExceeded, "The query exceeded its time limit") }
+
+// LockWaitError means that a statement's context ended while it waited for a lock.
+type LockWaitError struct{ Cause error }
+
+// Error implements error.
+func (e *LockWaitError) Error() string { return "wait for a lock: " + e.Cause.Error() }
+
+// Unwrap returns the cause.
+func (e *LockWaitError) Unwrap() error { return e.Cause }

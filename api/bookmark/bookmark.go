@@ -5,8 +5,8 @@ package bookmark
 
 import (
 	"encoding/binary"
-	"errors"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/seal"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -20,7 +20,7 @@ const (
 var format = seal.Format{Prefix: prefix, Purpose: "nexus bookmark v1", MinPayload: plainSize, MaxToken: 256}
 
 // ErrInvalid means that a string is not a bookmark of this tenant on this cluster.
-var ErrInvalid = errors.New("the bookmark is not valid for this key on this cluster")
+var ErrInvalid = apierror.Sentinel(apierror.BookmarkInvalid, "the bookmark is not valid for this key on this cluster")
 
 // Position is the content of a bookmark: the log of recovery epoch Epoch up to Index.
 type Position struct {

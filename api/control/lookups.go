@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/hubpoll"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
@@ -34,7 +35,7 @@ const (
 )
 
 // ErrNotAsked means that the hub is down or busy, so that nobody can tell yet whether a user or a key is valid.
-var ErrNotAsked = errors.New("HiveHub could not confirm the user or key in time; try again")
+var ErrNotAsked = apierror.Sentinel(apierror.NotReady, "HiveHub could not confirm the user or key in time; try again")
 
 // admission asks the leader about a user whom the gateway has named, and about the key if it has named one.
 type admission struct{ UserID, AccessKeyID string }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/hubpoll"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -223,7 +224,7 @@ func (p *Plane) drop(ctx context.Context) error {
 }
 
 // ErrNotPulled means that an event is genuine, but the hub could not be asked. The hub should send the event again.
-var ErrNotPulled = errors.New("the pull from HiveHub failed")
+var ErrNotPulled = apierror.Sentinel(apierror.NotReady, "the pull from HiveHub failed")
 
 // Event handles a pushed event. The leader pulls; when Event returns nil, this node has applied the result. Errors are those
 // of hivehub.Verifier, or ErrNotPulled.

@@ -3,9 +3,9 @@ package lane
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -16,7 +16,7 @@ import (
 const maxReserved = 1 << 23
 
 // ErrReserved means that a database has reached the limit on reserved but unused ids.
-var ErrReserved = errors.New("uncommitted transactions have reserved too many ids of this database: " +
+var ErrReserved = apierror.Overload("ids", "uncommitted transactions have reserved too many ids of this database: "+
 	"create a node or relationship outside a transaction to advance the id counter")
 
 // reservation is a request for a block of node or relationship ids.

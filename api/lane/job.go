@@ -6,8 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/graph/phase"
-
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
@@ -15,17 +14,20 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/migration"
+	"github.com/hivellm/nexus/graph/phase"
 	"github.com/hivellm/nexus/graph/value"
 )
 
 // Errors that are caused by load or concurrency rather than by the query itself.
 var (
 	// ErrQueueFull means that the database's write queue is full.
-	ErrQueueFull = errors.New("too many writes are queued for this database")
+	ErrQueueFull = apierror.Overload("writes", "too many writes are queued for this database")
 	// ErrConflict matches every *ConflictError under errors.Is.
 	ErrConflict = errors.New("a transaction conflicts with other writes")
 	// ErrExpired means that the write's deadline passed while it was queued, so it was not executed.
-	ErrExpired = errors.New("the deadline passed before the write ran")
+	ErrExpired = apierror.Define(errors.New("the deadline passed before the write ran"), func(_, _ error) *apierror.Error {
+		return apierror.TimedOut()
+	})
 )
 
 // ExplainGone returns ErrReplaced in the place of fsm.ErrDatabaseUnknown if a job's database is gone because its name was replaced
@@ -52,6 +54,11 @@ type ConflictError struct {
 // Error implements error.
 func (e *ConflictError) Error() string {
 	return "data that the transaction read was changed since it began: " + e.About + ". Nothing was applied: begin again"
+}
+
+// APIError implements apierror.Coded.
+func (e *ConflictError) APIError() *apierror.Error {
+	return apierror.New(apierror.Conflict, "%s", apierror.Sentence(e.Error()))
 }
 
 // Is makes the error match ErrConflict.

@@ -1,13 +1,12 @@
 package lane
 
 import (
-	"errors"
-
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm"
 )
 
 // ErrReplacing is the error of a write to a database whose replacement is running.
-var ErrReplacing = errors.New("the database is being replaced, which would discard this write. Nothing was applied")
+var ErrReplacing = apierror.Sentinel(apierror.Conflict, "the database is being replaced, which would discard this write. Nothing was applied")
 
 // Replacing refuses the writes to a database until end is called. A tenant runs one replacement at a time.
 func (l *Lanes) Replacing(at fsm.Place) (end func()) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
@@ -15,11 +16,11 @@ import (
 var (
 	// ErrNotTaken means that a request has no effect, now or later: no node accepted it, or the term in which one did ended
 	// without it. It may be sent again.
-	ErrNotTaken = errors.New("the request had no effect: the node is not the leader of the term that the request named")
+	ErrNotTaken = apierror.Sentinel(apierror.NoLeader, "the request had no effect: the node is not the leader of the term that the request named")
 	// ErrNone means that no leader accepted a request in time, and that it has no effect.
-	ErrNone = errors.New("no leader accepted the request in time: it had no effect")
+	ErrNone = apierror.Sentinel(apierror.NoLeader, "no leader accepted the request in time: it had no effect")
 	// ErrUnknownOutcome means that a write may or may not have been applied.
-	ErrUnknownOutcome = errors.New("the outcome of the write is unknown")
+	ErrUnknownOutcome = apierror.Sentinel(apierror.UnknownOutcome, "the outcome of the write is unknown")
 )
 
 // Leader is the cluster's leader as this node sees it. It is safe for concurrent use.

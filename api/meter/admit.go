@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -22,14 +23,18 @@ const (
 
 var (
 	// ErrRate means that the tenant has exceeded its rate limit, or this node's part of it.
-	ErrRate = errors.New("the tenant's request rate is used up for now")
+	ErrRate = apierror.Define(errors.New("the tenant's request rate is used up for now"), func(own, _ error) *apierror.Error {
+		return &apierror.Error{Code: apierror.RateLimitExceeded, Detail: apierror.Sentence(own.Error()), Quota: QuotaRate}
+	})
 	// ErrNoUnits means that this node has spent its part of the tenant's monthly quota, although other nodes may still
 	// hold some.
-	ErrNoUnits = errors.New("this node has no units of the tenant's monthly quota left for now")
+	ErrNoUnits = apierror.Define(errors.New("this node has no units of the tenant's monthly quota left for now"), func(own, _ error) *apierror.Error {
+		return &apierror.Error{Code: apierror.RateLimitExceeded, Detail: apierror.Sentence(own.Error()), Quota: QuotaRequests}
+	})
 	// ErrNoLeader means that this node needs more of the tenant's monthly quota, but there is no leader to grant it.
-	ErrNoLeader = errors.New("this node has no units of the tenant's monthly quota left, and there is no leader to grant more")
+	ErrNoLeader = apierror.Sentinel(apierror.NoLeader, "this node has no units of the tenant's monthly quota left, and there is no leader to grant more")
 	// ErrClosed means that the meter is closed because the node is shutting down.
-	ErrClosed = errors.New("this node is stopping")
+	ErrClosed = apierror.Sentinel(apierror.NotReady, "this node is stopping")
 )
 
 // The names by which errors identify a tenant's limits. They match the names in the tenant's configuration.
@@ -55,6 +60,14 @@ func (e *ExhaustedError) Error() string {
 		return fmt.Sprintf("the quota %s has no room for %d more: limit %d, used %d", e.Quota, e.Wanted, e.Limit, e.Used)
 	}
 	return fmt.Sprintf("the quota %s is used up: limit %d, used %d", e.Quota, e.Limit, e.Used)
+}
+
+// APIError implements apierror.Coded.
+func (e *ExhaustedError) APIError() *apierror.Error {
+	return &apierror.Error{
+		Code: apierror.QuotaExceeded, Detail: apierror.Sentence(e.Error()), Quota: e.Quota, Limit: e.Limit, Used: e.Used, ResetsAtMs: e.ResetsAtMs,
+		RetryAfterSeconds: int(max(1, (e.ResetsAtMs-time.Now().UnixMilli()+999)/1000)),
+	}
 }
 
 // Admit checks one request against the tenant's rate limit, and returns ErrRate if the limit is exceeded. If this node

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/raft/files"
 )
 
@@ -39,7 +40,7 @@ const (
 )
 
 // ErrFull means that this node cannot meter another tenant, because its spending file has no free slot.
-var ErrFull = errors.New("this node cannot count the requests of any more tenants")
+var ErrFull = apierror.Overload("meter", "this node cannot count the requests of any more tenants")
 
 // header is the start of a spending file. It identifies the process, node, cluster and boot that wrote the file.
 type header struct {

@@ -13,6 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
 )
@@ -98,7 +99,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 	position := e.consistency.Bookmark(r.Input.Principal.Tenant(), result.Index)
 	if result.RowsLost && len(columns) > 0 {
 		if !result.Replayed {
-			return statement.Summary{}, resultLost(r, &apierror.Applied{Stats: result.Summary.Stats, Bookmark: position})
+			return statement.Summary{}, resultLost(r, &apierror.Applied{Stats: types.QueryStats(result.Summary.Stats), Bookmark: position})
 		}
 		result.Summary.Notifications = append(result.Summary.Notifications, statement.RowsNotKept)
 	}
@@ -111,7 +112,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 		err = sink.Row(result.Rows[i])
 	}
 	if errors.Is(err, running.ErrMemory) { // that error is retryable, but the write must not be repeated
-		return statement.Summary{}, noMemoryForRows(r, &apierror.Applied{Stats: result.Summary.Stats, Bookmark: position})
+		return statement.Summary{}, noMemoryForRows(r, &apierror.Applied{Stats: types.QueryStats(result.Summary.Stats), Bookmark: position})
 	}
 	if err != nil {
 		return statement.Summary{}, err

@@ -81,7 +81,7 @@ func problemOf(e *apierror.Error, requestID string) types.Problem {
 		p.Position = &types.ProblemPosition{Line: e.Position.Line, Column: e.Position.Column, Offset: e.Position.Offset}
 	}
 	if e.Applied != nil {
-		p.Stats, p.Bookmark = new(types.QueryStats(e.Applied.Stats)), e.Applied.Bookmark
+		p.Stats, p.Bookmark = new(e.Applied.Stats), e.Applied.Bookmark
 	}
 	if e.Cypher != nil {
 		p.Error = &types.ProblemCypher{Type: e.Cypher.Type, Phase: e.Cypher.Phase, Detail: e.Cypher.Detail}

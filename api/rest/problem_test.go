@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/api/types"
 )
 
 // A write whose result is lost was applied, so its client gets the stats and a bookmark.
 func TestProblem_LostAnswer(t *testing.T) {
-	applied := &apierror.Applied{Stats: cypher.Stats{NodesCreated: 3}, Bookmark: "nxb_x"}
+	applied := &apierror.Applied{Stats: types.QueryStats{NodesCreated: 3}, Bookmark: "nxb_x"}
 	encoded, err := json.Marshal(problemOf(&apierror.Error{Code: apierror.AnswerLost, Detail: "x", Applied: applied}, "id"))
 	if err != nil {
 		t.Fatal(err)

@@ -2,9 +2,9 @@ package running
 
 import (
 	"context"
-	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -17,7 +17,7 @@ const (
 )
 
 // ErrRequestMemory is the ErrMemory of a request that would not fit on this node even if it were the only one.
-var ErrRequestMemory = fmt.Errorf("%w: this request alone needs more than all may hold; send or return fewer rows at once, or have memory.budget raised", ErrMemory)
+var ErrRequestMemory = apierror.Overload("memory", "%w: this request alone needs more than all may hold; send or return fewer rows at once, or have memory.budget raised", ErrMemory)
 
 // Owner says for whom a Load works.
 type Owner struct {

@@ -2,10 +2,10 @@ package running
 
 import (
 	"context"
-	"errors"
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -61,14 +61,14 @@ func (s State) String() string {
 // Errors with which a query is cancelled or rejected.
 var (
 	// ErrKilled means that an administrator ended the query.
-	ErrKilled = errors.New("the query was killed by an administrator")
+	ErrKilled = apierror.Sentinel(apierror.QueryKilled, "the query was killed by an administrator")
 	// ErrTerminated means that the client ended the query and its transaction with TERMINATE TRANSACTION.
-	ErrTerminated = errors.New("the query was ended by TERMINATE TRANSACTION")
+	ErrTerminated = apierror.Sentinel(apierror.QueryKilled, "the query was ended by TERMINATE TRANSACTION")
 	// ErrFull means that the tenant's queue on this node is full.
-	ErrFull = errors.New("the tenant has too many running and waiting queries on this node")
+	ErrFull = apierror.Overload("queries", "the tenant has too many running and waiting queries on this node")
 	// ErrMemory means that the node's queries together exceed the memory limit, and this query's tenant is over its
 	// share.
-	ErrMemory = errors.New("the queries on this node hold too much memory")
+	ErrMemory = apierror.Overload("memory", "the queries on this node hold too much memory")
 )
 
 // Query is a query in progress. Only the goroutine that evaluates it may call Pace, Wrote, Set and Over. The other

@@ -5,27 +5,30 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
 var (
 	// ErrTooMany means that a tenant has too many open transactions.
-	ErrTooMany = fmt.Errorf("the tenant has %d open transactions on this node, which is the limit: commit some or roll them back", MaxOpen)
+	ErrTooMany = apierror.Define(fmt.Errorf("the tenant has %d open transactions on this node, which is the limit: commit some or roll them back", MaxOpen), overloaded)
 	// ErrNodeFull means that a node holds too many transactions, or that they take too much memory.
-	ErrNodeFull = errors.New("this node has reached its limit for open transactions: try again in a moment")
+	ErrNodeFull = apierror.Define(errors.New("this node has reached its limit for open transactions: try again in a moment"), overloaded)
 	// ErrBusy means that too many steps of one transaction are waiting.
-	ErrBusy = fmt.Errorf("%d requests for this transaction are running or waiting: send one at a time", maxSteps)
+	ErrBusy = apierror.Define(fmt.Errorf("%d requests for this transaction are running or waiting: send one at a time", maxSteps), overloaded)
 	// ErrGone means that a transaction is not open on this node. Table.Ended may know why.
 	ErrGone = errors.New("the transaction is not open on this node")
 	// ErrEnded means that a transaction was ended by its client, or because its commit was refused.
-	ErrEnded = errors.New("the transaction has ended")
+	ErrEnded = apierror.Sentinel(apierror.NotFound, "the transaction has ended")
 	// ErrSchemaAfterData and ErrDataAfterSchema mean that a transaction would change both data and the schema.
-	ErrSchemaAfterData = errors.New("cannot change the schema in a transaction that has changed data: commit it, and use another one")
-	ErrDataAfterSchema = errors.New("cannot change data in a transaction that has changed the schema: commit it, and use another one")
+	ErrSchemaAfterData = apierror.ConditionSentinel(apierror.BadRequest, apierror.NewCondition(apierror.ConditionSchemaAndData, "Schema modification", "Write query"),
+		"cannot change the schema in a transaction that has changed data: commit it, and use another one")
+	ErrDataAfterSchema = apierror.ConditionSentinel(apierror.BadRequest, apierror.NewCondition(apierror.ConditionSchemaAndData, "Write query", "Schema modification"),
+		"cannot change data in a transaction that has changed the schema: commit it, and use another one")
 	// ErrEvicted means that a transaction was rolled back because other tenants needed its memory.
-	ErrEvicted = errors.New("the transaction was rolled back because the node is short of memory and its tenant held more than its share: begin again")
+	ErrEvicted = apierror.Sentinel(apierror.Conflict, "the transaction was rolled back because the node is short of memory and its tenant held more than its share: begin again")
 	// ErrLost means that a transaction ended with its leader's term, and that nothing was applied.
-	ErrLost = errors.New("the transaction was lost because leadership moved, and nothing was applied: begin again")
+	ErrLost = apierror.Sentinel(apierror.Conflict, "the transaction was lost because leadership moved, and nothing was applied: begin again")
 )
 
 // ExpiredError means that a transaction was rolled back because it was idle or open for too long.
@@ -42,6 +45,11 @@ func (e *ExpiredError) Error() string {
 		what = "was idle for longer than"
 	}
 	return fmt.Sprintf("the transaction %s %v and was rolled back: begin again", what, e.After)
+}
+
+// APIError implements apierror.Coded.
+func (e *ExpiredError) APIError() *apierror.Error {
+	return apierror.New(apierror.Conflict, "%s", apierror.Sentence(e.Error()))
 }
 
 // EndKind is how a transaction ended.
@@ -102,4 +110,9 @@ func (t *Table) Ended(id ID) (End, bool) {
 	defer t.mu.Unlock()
 	end, ok := t.ended[id.Text]
 	return end, ok
+}
+
+// overloaded is what clients see of a limit on transactions.
+func overloaded(_, whole error) *apierror.Error {
+	return apierror.New(apierror.Overloaded, "transactions: %s", whole.Error())
 }

@@ -3,11 +3,11 @@ package tx
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/seal"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -24,10 +24,10 @@ const (
 var idFormat = seal.Format{Prefix: idPrefix, Purpose: "nexus transaction v1", MinPayload: idFixed + 1, MaxToken: command.MaxIdempotencyKey}
 
 // ErrUnknown means that a string is not the id of a transaction of this tenant on this cluster.
-var ErrUnknown = errors.New("there is no such transaction")
+var ErrUnknown = apierror.Sentinel(apierror.NotFound, "there is no such transaction")
 
 // ErrMoved means that a transaction was open when its tenant moved to another cell.
-var ErrMoved = errors.New("the tenant has moved to another cell, which ended the transaction without an effect; run it again")
+var ErrMoved = apierror.Sentinel(apierror.Conflict, "the tenant has moved to another cell, which ended the transaction without an effect; run it again")
 
 // IsID reports whether a string has the form of an id, of whichever cluster.
 func IsID(text string) bool {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/graph"
@@ -111,7 +112,7 @@ func (m readCommitted) validate(_, _ *graph.Graph) error {
 }
 
 // ErrLockedAtCommit means that a commit has waited in vain for the lock of a node whose relationships it changes.
-var ErrLockedAtCommit = errors.New("the transaction changes relationships of a node that another transaction keeps locked, and was rolled back. Nothing was applied: begin again")
+var ErrLockedAtCommit = apierror.Sentinel(apierror.Conflict, "the transaction changes relationships of a node that another transaction keeps locked, and was rolled back. Nothing was applied: begin again")
 
 func (m readCommitted) beforeCommit(job *lane.Job) {
 	began := time.Now()
@@ -140,9 +141,9 @@ func (m readCommitted) awaitLocksOfCommit(ctx context.Context, began time.Time) 
 	switch open := t.table.setCommitting(t, true); {
 	case !open:
 		return t.explainRelease(lock.ErrReleased)
-	case errors.As(err, new(*lock.StoppedError)) && ctx.Err() != nil && !t.id.Held: // its client may send it again
+	case errors.As(err, new(*apierror.LockWaitError)) && ctx.Err() != nil && !t.id.Held: // its client may send it again
 		return lane.ErrExpired
-	case errors.As(err, new(*lock.StoppedError)):
+	case errors.As(err, new(*apierror.LockWaitError)):
 		return ErrLockedAtCommit
 	}
 	return err

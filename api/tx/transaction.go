@@ -2,12 +2,12 @@ package tx
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/running"
@@ -36,8 +36,13 @@ type LimitError struct{ What string }
 // Error implements error.
 func (e *LimitError) Error() string { return "the transaction reached its limit of " + e.What }
 
+// APIError implements apierror.Coded.
+func (e *LimitError) APIError() *apierror.Error {
+	return apierror.New(apierror.QueryLimitExceeded, "%s; commit it or roll it back, and continue in another one", apierror.Sentence(e.Error()))
+}
+
 // ErrEnding means that a commit has begun and the transaction accepts no more statements.
-var ErrEnding = errors.New("the transaction's commit has begun")
+var ErrEnding = apierror.Sentinel(apierror.NotFound, "the transaction's commit has begun")
 
 // Spec describes a new transaction.
 type Spec struct {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
@@ -22,6 +23,14 @@ type InvalidError struct{ Err error }
 
 // Error implements error.
 func (e *InvalidError) Error() string { return "invalid command: " + e.Err.Error() }
+
+// APIError implements apierror.Coded.
+func (e *InvalidError) APIError() *apierror.Error {
+	if own := apierror.Of(e.Err); own != nil {
+		return own
+	}
+	return apierror.New(apierror.BadRequest, "%s", apierror.Sentence(e.Err.Error()))
+}
 
 // Unwrap returns the cause.
 func (e *InvalidError) Unwrap() error { return e.Err }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 )
@@ -50,7 +51,7 @@ type Error struct {
 	Line   int
 	Column int
 	// Condition is nil if type and detail say all. It is not stored with the outcome of a write.
-	Condition *ast.Condition `msgpack:"-"`
+	Condition *apierror.Condition `msgpack:"-"`
 }
 
 // Error returns type, detail, message and position in one line.
@@ -61,6 +62,33 @@ func (e *Error) Error() string {
 		fmt.Fprintf(&b, " (line %d, column %d)", e.Line, e.Column)
 	}
 	return b.String()
+}
+
+// errorCodes maps openCypher's error types to codes; all others are apierror.QuerySemantic.
+var errorCodes = map[string]apierror.Code{
+	SyntaxError:                apierror.QuerySyntax,
+	TypeError:                  apierror.QueryType,
+	ParameterMissing:           apierror.ParameterMissing,
+	ConstraintValidationFailed: apierror.ConstraintViolation,
+}
+
+// APIError implements apierror.Coded.
+func (e *Error) APIError() *apierror.Error {
+	code, ok := errorCodes[e.Type]
+	if !ok {
+		code = apierror.QuerySemantic
+	}
+	if e.Detail == DetailAlreadyExists {
+		code = apierror.AlreadyExists
+	}
+	out := &apierror.Error{
+		Code: code, Detail: e.Message, Hint: e.Hint,
+		Cypher: &apierror.CypherError{Type: e.Type, Phase: e.Phase, Detail: e.Detail}, More: apierror.More{Condition: e.Condition},
+	}
+	if line, column, ok := e.Position(); ok {
+		out.Position = &apierror.Position{Line: line, Column: column, Offset: e.Offset}
+	}
+	return out
 }
 
 // Position returns the line and column, from 1 and in characters, or false if the position is unknown.

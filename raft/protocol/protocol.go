@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -34,7 +35,7 @@ const (
 
 // Package raft exports these errors, except ErrRemoved, and documents them.
 var (
-	ErrNoLeader    = errors.New("no leader")
+	ErrNoLeader    = apierror.Sentinel(apierror.NoLeader, "no leader")
 	ErrNotLeader   = errors.New("this node is not the leader")
 	ErrUnknownNode = errors.New("unknown node")
 	ErrAlone       = fmt.Errorf("this node has no peer port: %w", peer.ErrNotTaken)

@@ -3,6 +3,8 @@ package survey
 import (
 	"fmt"
 	"math"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // DiskError rejects a write that adds data, because a voter is short of disk space (R28).
@@ -18,6 +20,11 @@ func (e *DiskError) Error() string {
 		return fmt.Sprintf("node %s is short of disk space to store the changed nodes and relationships again: change fewer at a time, or free space; reads and deletes still work", e.Node)
 	}
 	return fmt.Sprintf("node %s is short of disk space: writes that add data are rejected until space is freed; reads and deletes still work", e.Node)
+}
+
+// APIError implements apierror.Coded.
+func (e *DiskError) APIError() *apierror.Error {
+	return apierror.New(apierror.Overloaded, "disk: %s", e.Error())
 }
 
 // CheckDisks returns a *DiskError while this node, or a voter in the last survey, is short of disk space. A voter that does not

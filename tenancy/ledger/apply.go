@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -60,7 +61,7 @@ var (
 	// that is not the current or the next one.
 	ErrPeriod = errors.New("the item does not apply to this billing period")
 	// ErrTenant means that the tenant is unknown or deleted.
-	ErrTenant = errors.New("no such tenant")
+	ErrTenant = apierror.Sentinel(apierror.NotFound, "no such tenant")
 	// ErrStale means that the item refers to a lease or share that has changed since the item was created.
 	ErrStale = errors.New("the lease or share has changed since the item was created")
 	// ErrFull means that the ledger already has MaxNodes nodes.

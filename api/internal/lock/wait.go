@@ -2,30 +2,22 @@ package lock
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/phase"
 )
 
 var (
 	// ErrDeadlock means that waiting would have closed a cycle. The transaction must end.
-	ErrDeadlock = errors.New("deadlock: the transaction waited for a lock of another one that waits for it, and was rolled back. Nothing was applied: begin again")
+	ErrDeadlock = apierror.ConditionSentinel(apierror.Conflict, apierror.NewCondition(apierror.ConditionDeadlock),
+		"deadlock: the transaction waited for a lock of another one that waits for it, and was rolled back. Nothing was applied: begin again")
 	// ErrStarved means that a strict owner's statement has reached the bound of its attempts. Its transaction must end.
-	ErrStarved = errors.New("other writers kept changing what the statement locks, and it was rolled back with its transaction. Nothing was applied: begin again")
+	ErrStarved = apierror.Sentinel(apierror.Conflict, "other writers kept changing what the statement locks, and it was rolled back with its transaction. Nothing was applied: begin again")
 	// ErrReleased means that the owner was released, because its transaction has ended.
-	ErrReleased = errors.New("the transaction has ended and lost its locks. Nothing was applied: begin again")
+	ErrReleased = apierror.Sentinel(apierror.Conflict, "the transaction has ended and lost its locks. Nothing was applied: begin again")
 )
-
-// StoppedError means that a statement's context ended while it waited for a lock.
-type StoppedError struct{ Cause error }
-
-// Error implements error.
-func (e *StoppedError) Error() string { return "wait for a lock: " + e.Cause.Error() }
-
-// Unwrap returns the cause.
-func (e *StoppedError) Unwrap() error { return e.Cause }
 
 // Waiter is the query of a statement that may wait.
 type Waiter interface {
@@ -47,7 +39,7 @@ const recheckInterval = 250 * time.Millisecond
 
 // Wait waits for the locks that Try could not take. It returns nil once it has them, and also when the bound has passed: then the
 // transactions that were in its way all the time lose their locks, so that the next statement need not wait for them again. A strict
-// owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrStarved, ErrReleased, a *StoppedError, and the errors from
+// owner has no such bound, and loses nothing. Errors are ErrDeadlock, ErrStarved, ErrReleased, an *apierror.LockWaitError, and the errors from
 // Table.Close, Table.Obsolete and the waiter.
 func (o *Owner) Wait(ctx context.Context, waiter Waiter) error {
 	defer phase.Begin(ctx, phase.Lock).End()
@@ -115,7 +107,7 @@ func (t *Table) await(ctx context.Context, r *request, waiter Waiter, bound <-ch
 		case <-bound:
 			return true, nil
 		case <-ctx.Done():
-			err = &StoppedError{context.Cause(ctx)}
+			err = &apierror.LockWaitError{Cause: context.Cause(ctx)}
 		case <-recheck.C:
 			if t.Obsolete != nil {
 				err = t.Obsolete()

@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
 // status is what Neo4j reports for an error.
@@ -39,61 +38,61 @@ const (
 // statuses holds every error for which Neo4j has a closer code than that of failureCodes, or a message that programs match.
 // The codes are those of Neo4j 5's Status.java. Drivers retry none but that of a deadlock.
 var statuses = map[subject]status{
-	condition(ast.ConditionUndefinedVariable): {"", "Variable `{0}` not defined"},
-	condition(ast.ConditionUnknownFunction):   {"", "Unknown function '{0}'"},
-	condition(ast.ConditionUnknownProcedure):  {codeNoCall, "There is no procedure with the name `{0}` registered for this database instance. {message}"},
-	condition(ast.ConditionMissingParameter):  {"", "Expected parameter(s): {0}"},
-	condition(ast.ConditionCallFailed):        {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: {message}"},
-	condition(ast.ConditionValidationFailed):  {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: java.lang.RuntimeException: {message}"},
-	condition(ast.ConditionNoSearchIndex): {
+	condition(apierror.ConditionUndefinedVariable): {"", "Variable `{0}` not defined"},
+	condition(apierror.ConditionUnknownFunction):   {"", "Unknown function '{0}'"},
+	condition(apierror.ConditionUnknownProcedure):  {codeNoCall, "There is no procedure with the name `{0}` registered for this database instance. {message}"},
+	condition(apierror.ConditionMissingParameter):  {"", "Expected parameter(s): {0}"},
+	condition(apierror.ConditionCallFailed):        {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: {message}"},
+	condition(apierror.ConditionValidationFailed):  {codeCallFailed, "Failed to invoke {0} `{1}`: Caused by: java.lang.RuntimeException: {message}"},
+	condition(apierror.ConditionNoSearchIndex): {
 		codeCallFailed, "Failed to invoke procedure `{0}`: Caused by: java.lang.IllegalArgumentException: There is no such {1} schema index: {2}",
 	},
-	condition(ast.ConditionSearchFailed): {
+	condition(apierror.ConditionSearchFailed): {
 		codeCallFailed, "Failed to invoke procedure `{0}`: Caused by: java.lang.IllegalArgumentException: {message}",
 	},
-	condition(ast.ConditionSearchSyntax): {
+	condition(apierror.ConditionSearchSyntax): {
 		codeCallFailed, "Failed to invoke procedure `{0}`: Caused by: org.apache.lucene.queryparser.classic.ParseException: {message}",
 	},
-	condition(ast.ConditionNoIndex): {schemaError + "IndexNotFound", "No such index: {message}"},
+	condition(apierror.ConditionNoIndex): {schemaError + "IndexNotFound", "No such index: {message}"},
 
-	condition(ast.ConditionFileFailed): {statementError + "ExternalResourceFailed", "Couldn't load the external resource: {message}"},
+	condition(apierror.ConditionFileFailed): {statementError + "ExternalResourceFailed", "Couldn't load the external resource: {message}"},
 
-	condition(ast.ConditionTypeMismatch):   {statementError + "SyntaxError", "Type mismatch: {message}"},
-	condition(ast.ConditionWrongType):      {statementError + "TypeError", ""},
-	condition(ast.ConditionWrongArgument):  {statementError + "ArgumentError", ""},
-	condition(ast.ConditionInvalidRegex):   {statementError + "SemanticError", "Invalid Regex: {message}"},
-	condition(ast.ConditionUnreadableText): {statementError + "SyntaxError", "Text cannot be parsed: {message}"},
+	condition(apierror.ConditionTypeMismatch):   {statementError + "SyntaxError", "Type mismatch: {message}"},
+	condition(apierror.ConditionWrongType):      {statementError + "TypeError", ""},
+	condition(apierror.ConditionWrongArgument):  {statementError + "ArgumentError", ""},
+	condition(apierror.ConditionInvalidRegex):   {statementError + "SemanticError", "Invalid Regex: {message}"},
+	condition(apierror.ConditionUnreadableText): {statementError + "SyntaxError", "Text cannot be parsed: {message}"},
 
-	condition(ast.ConditionOverflow):       {statementError + "ArithmeticError", "long overflow: {message}"},
-	condition(ast.ConditionNotStorable):    {"", "Property values can only be of primitive types or arrays thereof. Encountered: {0}. ({message})"},
-	condition(ast.ConditionUnstorableItem): {"", "Collections containing {0} can not be stored in properties. ({message})"},
+	condition(apierror.ConditionOverflow):       {statementError + "ArithmeticError", "long overflow: {message}"},
+	condition(apierror.ConditionNotStorable):    {"", "Property values can only be of primitive types or arrays thereof. Encountered: {0}. ({message})"},
+	condition(apierror.ConditionUnstorableItem): {"", "Collections containing {0} can not be stored in properties. ({message})"},
 
-	condition(ast.ConditionNotUnique):       {"", "{0}({1}) already exists with {2} and {3}"},
-	condition(ast.ConditionMissingProperty): {"", "{0}({1}) with {2} must have the property `{3}`"},
-	condition(ast.ConditionConnectedNode): {
+	condition(apierror.ConditionNotUnique):       {"", "{0}({1}) already exists with {2} and {3}"},
+	condition(apierror.ConditionMissingProperty): {"", "{0}({1}) with {2} must have the property `{3}`"},
+	condition(apierror.ConditionConnectedNode): {
 		"", "Cannot delete node<{0}>, because it still has relationships. To delete this node, you must first delete its relationships.",
 	},
 
-	condition(ast.ConditionEquivalentRule):      {schemaError + "EquivalentSchemaRuleAlreadyExists", "An equivalent {0} already exists, '{1}'."},
-	condition(ast.ConditionIndexNameTaken):      {schemaError + "IndexWithNameAlreadyExists", "There already exists an index called '{0}'."},
-	condition(ast.ConditionConstraintNameTaken): {schemaError + "ConstraintWithNameAlreadyExists", "There already exists a constraint called '{0}'."},
-	condition(ast.ConditionAlreadyIndexed):      {schemaError + "IndexAlreadyExists", "There already exists an index on these properties: `{0}`"},
-	condition(ast.ConditionAlreadyConstrained):  {schemaError + "ConstraintAlreadyExists", "Constraint already exists: `{0}` is on the same properties"},
-	condition(ast.ConditionIndexedByConstraint): {
+	condition(apierror.ConditionEquivalentRule):      {schemaError + "EquivalentSchemaRuleAlreadyExists", "An equivalent {0} already exists, '{1}'."},
+	condition(apierror.ConditionIndexNameTaken):      {schemaError + "IndexWithNameAlreadyExists", "There already exists an index called '{0}'."},
+	condition(apierror.ConditionConstraintNameTaken): {schemaError + "ConstraintWithNameAlreadyExists", "There already exists a constraint called '{0}'."},
+	condition(apierror.ConditionAlreadyIndexed):      {schemaError + "IndexAlreadyExists", "There already exists an index on these properties: `{0}`"},
+	condition(apierror.ConditionAlreadyConstrained):  {schemaError + "ConstraintAlreadyExists", "Constraint already exists: `{0}` is on the same properties"},
+	condition(apierror.ConditionIndexedByConstraint): {
 		schemaError + "ConstraintAlreadyExists", "There is a uniqueness constraint on these properties, `{0}`, so an index is already created that matches this.",
 	},
-	condition(ast.ConditionDuplicatesExist): {
+	condition(apierror.ConditionDuplicatesExist): {
 		schemaFailure + "ConstraintCreationFailed", "Unable to create Constraint( name='{0}' ):\nBoth {1}({2}) and {1}({3}) have the {4} and {5}",
 	},
-	condition(ast.ConditionViolationsExist):    {schemaFailure + "ConstraintCreationFailed", "Unable to create Constraint( name='{0}' ):\n{message}"},
-	condition(ast.ConditionNoIndexToDrop):      {schemaFailure + "IndexDropFailed", "Unable to drop index called `{0}`. There is no such index."},
-	condition(ast.ConditionNoConstraintToDrop): {schemaFailure + "ConstraintDropFailed", "Unable to drop constraint `{0}`: No such constraint {0}."},
-	condition(ast.ConditionOwnedIndex):         {schemaFailure + "IndexDropFailed", "Unable to drop index: Index belongs to constraint: `{0}`"},
+	condition(apierror.ConditionViolationsExist):    {schemaFailure + "ConstraintCreationFailed", "Unable to create Constraint( name='{0}' ):\n{message}"},
+	condition(apierror.ConditionNoIndexToDrop):      {schemaFailure + "IndexDropFailed", "Unable to drop index called `{0}`. There is no such index."},
+	condition(apierror.ConditionNoConstraintToDrop): {schemaFailure + "ConstraintDropFailed", "Unable to drop constraint `{0}`: No such constraint {0}."},
+	condition(apierror.ConditionOwnedIndex):         {schemaFailure + "IndexDropFailed", "Unable to drop index: Index belongs to constraint: `{0}`"},
 
-	condition(ast.ConditionReadOnly):       {statementError + "AccessMode", "Writing in read access mode not allowed. {message}"},
-	condition(ast.ConditionSchemaAndData):  {"Neo.ClientError.Transaction.ForbiddenDueToTransactionType", "Tried to execute {0} after executing {1}: {message}"},
-	condition(ast.ConditionDatabaseExists): {"Neo.ClientError.Database.ExistingDatabaseFound", "Database name or alias already exists. {message}"},
-	condition(ast.ConditionNoDatabase):     {"", "Database does not exist. Database name: '{0}'."},
+	condition(apierror.ConditionReadOnly):       {statementError + "AccessMode", "Writing in read access mode not allowed. {message}"},
+	condition(apierror.ConditionSchemaAndData):  {"Neo.ClientError.Transaction.ForbiddenDueToTransactionType", "Tried to execute {0} after executing {1}: {message}"},
+	condition(apierror.ConditionDatabaseExists): {"Neo.ClientError.Database.ExistingDatabaseFound", "Database name or alias already exists. {message}"},
+	condition(apierror.ConditionNoDatabase):     {"", "Database does not exist. Database name: '{0}'."},
 
 	condition(apierror.ConditionExplicitTransaction): { // on this code and these words, libraries send the query again by itself
 		"Neo.DatabaseError.Transaction.TransactionStartFailed",

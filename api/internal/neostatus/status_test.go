@@ -7,7 +7,6 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v6/neo4j"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
 // Drivers must repeat a transaction exactly when that can help and does no harm.
@@ -35,11 +34,11 @@ func TestStatuses_AreNotRetried(t *testing.T) {
 
 func TestTranslate_KeepsWhatWasCommitted(t *testing.T) {
 	e := apierror.New(apierror.ConstraintViolation, "node 1 still has 2 relationships")
-	e.More.Condition = ast.NewCondition(ast.ConditionConnectedNode, "1")
+	e.More.Condition = apierror.NewCondition(apierror.ConditionConnectedNode, "1")
 	if got := Translate(e.AfterBatches(3)).Message; !strings.Contains(got, "node<1>") || !strings.Contains(got, "3 batches") {
 		t.Errorf("got %q", got)
 	}
-	e.More.Condition = ast.NewCondition("OfALaterRelease")
+	e.More.Condition = apierror.NewCondition("OfALaterRelease")
 	if got := Translate(e); got.Code != failureCodes[e.Code] || got.Message != e.Detail {
 		t.Errorf("an unknown condition: got %v", got)
 	}

@@ -9,14 +9,15 @@ package stopping
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // Err refuses a request, or is the cause of its cancellation. It is a plain error, so that an unknown outcome which wraps it takes
 // precedence when package refusal explains it.
-var Err = errors.New("this node is stopping: send the request to another node")
+var Err = apierror.Sentinel(apierror.Draining, "this node is stopping: send the request to another node")
 
 // Stages is the progress of one node's stop. It is safe for concurrent use.
 type Stages struct {

@@ -14,7 +14,6 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -138,7 +137,7 @@ func Failure(address, reason, hint string) *apierror.Error {
 	return &apierror.Error{
 		Code: apierror.QuerySemantic, Detail: fmt.Sprintf("LOAD CSV cannot load %.200q: %s", address, reason), Hint: hint,
 		Cypher: &apierror.CypherError{Type: cypher.SemanticError, Phase: cypher.PhaseRuntime, Detail: "ExternalResourceFailed"},
-		More:   apierror.More{Condition: ast.NewCondition(ast.ConditionFileFailed)},
+		More:   apierror.More{Condition: apierror.NewCondition(apierror.ConditionFileFailed)},
 	}
 }
 

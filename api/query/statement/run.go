@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
@@ -176,7 +175,7 @@ func (r *Run) endCause(ctx context.Context, err error) error {
 	}
 	if refused != nil && refused.Code == apierror.QueryLimitExceeded && refused.Quota == apierror.LimitTimeout && r.limit != nil {
 		if refused.WaitedForLock() {
-			return &lock.StoppedError{Cause: r.limit}
+			return &apierror.LockWaitError{Cause: r.limit}
 		}
 		return r.limit // the leader reports the remaining time, not the whole limit
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/cypher"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
 // Three kinds of statements cannot be part of a transaction's draft, and a held transaction treats them as Neo4j does:
@@ -23,7 +22,7 @@ var (
 	}
 	errNeedsImplicit = &apierror.Error{
 		Code: apierror.BadRequest, Detail: "CALL { … } IN TRANSACTIONS cannot run in an explicit transaction, since a rollback could not undo its batches",
-		Hint: "send it as an auto-commit query, with session.run() or to /cypher", More: apierror.More{Condition: ast.NewCondition(apierror.ConditionExplicitTransaction)},
+		Hint: "send it as an auto-commit query, with session.run() or to /cypher", More: apierror.More{Condition: apierror.NewCondition(apierror.ConditionExplicitTransaction)},
 	}
 	errCommandNotAlone = apierror.New(apierror.BadRequest, "CREATE, ALTER or DROP DATABASE must be the only statement of its transaction")
 	errNotFirst        = apierror.New(apierror.BadRequest, "A query that commits by itself, such as apoc.periodic.iterate, must come before the other statements of its transaction")

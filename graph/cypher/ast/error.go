@@ -1,6 +1,10 @@
 package ast
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/hivellm/nexus/api/apierror"
+)
 
 // The phases of an error, in openCypher's words.
 const (
@@ -31,7 +35,7 @@ type Error struct {
 	Message string
 	Hint    string
 	// Condition is nil if type and detail say all.
-	Condition *Condition
+	Condition *apierror.Condition
 }
 
 // NewError makes a compile-time SyntaxError at a byte offset of text.
@@ -98,4 +102,12 @@ func blank(r rune) rune {
 		return ' '
 	}
 	return r
+}
+
+// WithCondition sets the condition of an *Error that was just made, and returns it. Other errors stay as they are.
+func WithCondition(err error, c *apierror.Condition) error {
+	if e, ok := err.(*Error); ok {
+		e.Condition = c
+	}
+	return err
 }

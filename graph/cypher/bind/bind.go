@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
@@ -210,7 +211,7 @@ var ExplainColumns = []string{"plan"}
 func (b *binder) fail(at ast.Node, typ, detail, format string, args ...any) error {
 	e := ast.NewError(b.text, at.Pos().Start, detail, fmt.Sprintf(format, args...))
 	if e.Type = typ; typ == ast.TypeError {
-		e.Condition = ast.NewCondition(ast.ConditionTypeMismatch)
+		e.Condition = apierror.NewCondition(apierror.ConditionTypeMismatch)
 	}
 	return e
 }

@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/value"
@@ -16,7 +17,7 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 		if instead, refused := insteadOf(name); refused {
 			err = b.unsupported(c, name, instead)
 		}
-		return nil, ast.WithCondition(err, ast.NewCondition(ast.ConditionUnknownProcedure, name))
+		return nil, ast.WithCondition(err, apierror.NewCondition(apierror.ConditionUnknownProcedure, name))
 	}
 	b.query.noteCall(name)
 	if p.DeprecatedBy != "" {

@@ -3,6 +3,7 @@ package bind
 import (
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/library"
@@ -35,7 +36,7 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		}
 		err := ast.NewError(b.text, x.Pos().Start, "UnknownFunction", "unknown function "+name+"()")
 		err.Type, err.Hint = ast.SyntaxError, nearestFunction(name)
-		return AnyType, ast.WithCondition(err, ast.NewCondition(ast.ConditionUnknownFunction, name))
+		return AnyType, ast.WithCondition(err, apierror.NewCondition(apierror.ConditionUnknownFunction, name))
 	}
 	if !f.Accepts(len(x.Args)) {
 		return AnyType, b.wrongArguments(x, f.Name)

@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
@@ -177,7 +178,7 @@ func (b *binder) symbolAt(n ast.Node) *Symbol {
 
 func (b *binder) undefined(v *ast.Variable) error {
 	err := b.fail(v, ast.SyntaxError, "UndefinedVariable", "variable `%s` is not defined", v.Name)
-	return ast.WithCondition(err, ast.NewCondition(ast.ConditionUndefinedVariable, v.Name))
+	return ast.WithCondition(err, apierror.NewCondition(apierror.ConditionUndefinedVariable, v.Name))
 }
 
 func (b *binder) alreadyBound(v *ast.Variable) error {

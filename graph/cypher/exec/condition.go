@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -13,7 +14,7 @@ import (
 )
 
 // conditionOf returns the condition for an error of a function or a draft at a place in the query, or nil.
-func conditionOf(at ast.Node, err error) *ast.Condition {
+func conditionOf(at ast.Node, err error) *apierror.Condition {
 	if e, ok := errors.AsType[*innerFailure](err); ok {
 		return e.condition
 	}
@@ -21,7 +22,7 @@ func conditionOf(at ast.Node, err error) *ast.Condition {
 		return callCondition(at, e, err)
 	}
 	if errors.Is(err, value.ErrIntegerOverflow) {
-		return ast.NewCondition(ast.ConditionOverflow)
+		return apierror.NewCondition(apierror.ConditionOverflow)
 	}
 	if e, ok := errors.AsType[*graph.PropertyTypeError](err); ok {
 		return unstorableCondition(e)
@@ -33,16 +34,16 @@ func conditionOf(at ast.Node, err error) *ast.Condition {
 		return notFoundCondition(at, e.Name)
 	}
 	if e, ok := errors.AsType[*graph.OwnedIndexError](err); ok {
-		return ast.NewCondition(ast.ConditionOwnedIndex, e.Constraint)
+		return apierror.NewCondition(apierror.ConditionOwnedIndex, e.Constraint)
 	}
 	if e, ok := errors.AsType[*graph.ConnectedError](err); ok {
-		return ast.NewCondition(ast.ConditionConnectedNode, decimal(e.Node))
+		return apierror.NewCondition(apierror.ConditionConnectedNode, decimal(e.Node))
 	}
 	return violationCondition(at, err)
 }
 
 // callCondition tells the errors of APOC and of the procedures for indexes apart from those of Cypher. e is a part of err.
-func callCondition(at ast.Node, e *fn.Error, err error) *ast.Condition {
+func callCondition(at ast.Node, e *fn.Error, err error) *apierror.Condition {
 	var kind, name string
 	switch x := at.(type) {
 	case *ast.FunctionCall:
@@ -53,73 +54,73 @@ func callCondition(at ast.Node, e *fn.Error, err error) *ast.Condition {
 	_, unparsed := errors.AsType[*fulltext.QueryError](err)
 	switch {
 	case e.Detail == fn.IntegerOverflow && e.Condition == "":
-		return ast.NewCondition(ast.ConditionOverflow)
+		return apierror.NewCondition(apierror.ConditionOverflow)
 	case e.Condition != "":
-		return ast.NewCondition(e.Condition)
+		return apierror.NewCondition(e.Condition)
 	case e.Type != fn.ArgumentError:
 		return nil
 	case unparsed && kind != "":
-		return ast.NewCondition(ast.ConditionSearchSyntax, name)
+		return apierror.NewCondition(apierror.ConditionSearchSyntax, name)
 	case strings.HasPrefix(name, "db.index.") || strings.HasPrefix(name, "db.create."):
-		return ast.NewCondition(ast.ConditionSearchFailed, name)
+		return apierror.NewCondition(apierror.ConditionSearchFailed, name)
 	case (name == "db.awaitIndex" || name == "db.resampleIndex") && e.Detail == fn.InvalidArgumentValue:
-		return ast.NewCondition(ast.ConditionNoIndex)
+		return apierror.NewCondition(apierror.ConditionNoIndex)
 	case !strings.HasPrefix(strings.ToLower(name), "apoc.") && !strings.HasPrefix(name, "gds."):
 		return nil
 	case e.Detail == "ValidationFailed":
-		return ast.NewCondition(ast.ConditionValidationFailed, kind, name)
+		return apierror.NewCondition(apierror.ConditionValidationFailed, kind, name)
 	}
-	return ast.NewCondition(ast.ConditionCallFailed, kind, name)
+	return apierror.NewCondition(apierror.ConditionCallFailed, kind, name)
 }
 
 // unstorableCondition returns nil unless the value, or an item of it, has a type that no property can have.
-func unstorableCondition(e *graph.PropertyTypeError) *ast.Condition {
+func unstorableCondition(e *graph.PropertyTypeError) *apierror.Condition {
 	cause, ok := errors.AsType[*value.NotStorableError](e.Err)
 	switch {
 	case !ok || cause.Size > 0:
 		return nil
 	case e.EmptyMap:
-		return ast.NewCondition(ast.ConditionNotStorable, "Map{}")
+		return apierror.NewCondition(apierror.ConditionNotStorable, "Map{}")
 	case cause.Kind == value.KindMap:
-		return ast.NewCondition(ast.ConditionNotStorable, "Map{...}")
+		return apierror.NewCondition(apierror.ConditionNotStorable, "Map{...}")
 	case cause.Kind == value.KindNull:
-		return ast.NewCondition(ast.ConditionUnstorableItem, "null values")
+		return apierror.NewCondition(apierror.ConditionUnstorableItem, "null values")
 	case cause.Kind == value.KindList:
-		return ast.NewCondition(ast.ConditionUnstorableItem, "collections")
+		return apierror.NewCondition(apierror.ConditionUnstorableItem, "collections")
 	}
-	return ast.NewCondition(ast.ConditionNotStorable, cause.Kind.String())
+	return apierror.NewCondition(apierror.ConditionNotStorable, cause.Kind.String())
 }
 
 // clashCondition says how a new index or constraint clashes with an existing one.
-func clashCondition(at ast.Node, e *graph.AlreadyExistsError) *ast.Condition {
+func clashCondition(at ast.Node, e *graph.AlreadyExistsError) *apierror.Condition {
 	_, creatingIndex := at.(*ast.CreateIndex)
 	isIndex := e.What == "index"
 	nameTaken := e.SameName || !e.SameSchema
 	switch {
 	case e.SameSchema && e.SameName && creatingIndex == isIndex:
-		return ast.NewCondition(ast.ConditionEquivalentRule, e.What, e.Name)
+		return apierror.NewCondition(apierror.ConditionEquivalentRule, e.What, e.Name)
 	case nameTaken && isIndex:
-		return ast.NewCondition(ast.ConditionIndexNameTaken, e.Name)
+		return apierror.NewCondition(apierror.ConditionIndexNameTaken, e.Name)
 	case nameTaken:
-		return ast.NewCondition(ast.ConditionConstraintNameTaken, e.Name)
+		return apierror.NewCondition(apierror.ConditionConstraintNameTaken, e.Name)
 	case isIndex:
-		return ast.NewCondition(ast.ConditionAlreadyIndexed, e.Name)
+		return apierror.NewCondition(apierror.ConditionAlreadyIndexed, e.Name)
 	case creatingIndex:
-		return ast.NewCondition(ast.ConditionIndexedByConstraint, e.Name)
+		return apierror.NewCondition(apierror.ConditionIndexedByConstraint, e.Name)
 	}
-	return ast.NewCondition(ast.ConditionAlreadyConstrained, e.Name)
+	return apierror.NewCondition(apierror.ConditionAlreadyConstrained, e.Name)
 }
 
-func notFoundCondition(at ast.Node, name string) *ast.Condition {
+func notFoundCondition(at ast.Node, name string) *apierror.Condition {
 	switch x := at.(type) {
 	case *ast.DropIndex:
-		return ast.NewCondition(ast.ConditionNoIndexToDrop, name)
+		return apierror.NewCondition(apierror.ConditionNoIndexToDrop, name)
 	case *ast.DropConstraint:
-		return ast.NewCondition(ast.ConditionNoConstraintToDrop, name)
+		return apierror.NewCondition(apierror.ConditionNoConstraintToDrop, name)
 	case *ast.Call:
 		for _, kind := range []string{"fulltext", "vector"} {
 			if strings.HasPrefix(x.FullName(), "db.index."+kind+".query") {
-				return ast.NewCondition(ast.ConditionNoSearchIndex, x.FullName(), kind, name)
+				return apierror.NewCondition(apierror.ConditionNoSearchIndex, x.FullName(), kind, name)
 			}
 		}
 	}
@@ -127,22 +128,22 @@ func notFoundCondition(at ast.Node, name string) *ast.Condition {
 }
 
 // violationCondition describes data that a constraint does not allow: that of a write, or what a new constraint finds.
-func violationCondition(at ast.Node, err error) *ast.Condition {
+func violationCondition(at ast.Node, err error) *apierror.Condition {
 	_, creating := at.(*ast.CreateConstraint)
 	if e, ok := errors.AsType[*graph.UniqueViolation](err); ok {
 		kind, over := entityWords(e.Entity, e.Label)
 		if creating {
-			return ast.NewCondition(ast.ConditionDuplicatesExist, e.Constraint, kind, decimal(e.Existing), decimal(e.Offending), over, duplicated(e))
+			return apierror.NewCondition(apierror.ConditionDuplicatesExist, e.Constraint, kind, decimal(e.Existing), decimal(e.Offending), over, duplicated(e))
 		}
-		return ast.NewCondition(ast.ConditionNotUnique, kind, decimal(e.Existing), over, duplicated(e))
+		return apierror.NewCondition(apierror.ConditionNotUnique, kind, decimal(e.Existing), over, duplicated(e))
 	}
 	e, ok := errors.AsType[*graph.MissingPropertyError](err)
 	switch {
 	case ok && creating:
-		return ast.NewCondition(ast.ConditionViolationsExist, e.Constraint)
+		return apierror.NewCondition(apierror.ConditionViolationsExist, e.Constraint)
 	case ok && e.Type == 0:
 		kind, over := entityWords(e.Entity, e.Over)
-		return ast.NewCondition(ast.ConditionMissingProperty, kind, decimal(e.ID), over, e.Key)
+		return apierror.NewCondition(apierror.ConditionMissingProperty, kind, decimal(e.ID), over, e.Key)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -21,13 +22,13 @@ func fail(at ast.Node, typ, detail, format string, args ...any) error {
 
 // wrongArgument marks an error that Neo4j reports as an ArgumentError.
 func wrongArgument(err error) error {
-	return ast.WithCondition(err, ast.NewCondition(ast.ConditionWrongArgument))
+	return ast.WithCondition(err, apierror.NewCondition(apierror.ConditionWrongArgument))
 }
 
 func missingParameter(name string, offset int) error {
 	return &ast.Error{
 		Type: "ParameterMissing", Phase: ast.PhaseCompile, Detail: "MissingParameter", Offset: offset,
-		Message: fmt.Sprintf("parameter $%s is missing", name), Condition: ast.NewCondition(ast.ConditionMissingParameter, name),
+		Message: fmt.Sprintf("parameter $%s is missing", name), Condition: apierror.NewCondition(apierror.ConditionMissingParameter, name),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
@@ -224,7 +225,7 @@ func innerError(text string, err error) error {
 // innerFailure is the error of an inner query, which keeps its condition in the outer one.
 type innerFailure struct {
 	error
-	condition *ast.Condition
+	condition *apierror.Condition
 }
 
 func (e *innerFailure) Unwrap() error { return e.error }

@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/plan"
@@ -66,7 +67,7 @@ func (o *loadCSV) push(r *run) error {
 	err = o.read(r, newCSVReader(text, o.clause.Terminator, r.Charge), name)
 	if wrong, ok := errors.AsType[*csvError](err); ok {
 		failed := fail(o.clause.URL, ast.SemanticError, "InvalidCSV", "cannot read %s, %s", name, wrong)
-		return ast.WithCondition(failed, ast.NewCondition(ast.ConditionFileFailed))
+		return ast.WithCondition(failed, apierror.NewCondition(apierror.ConditionFileFailed))
 	}
 	return err
 }

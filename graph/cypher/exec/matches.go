@@ -3,6 +3,7 @@ package exec
 import (
 	"errors"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/regex"
 	"github.com/hivellm/nexus/graph/value"
@@ -65,7 +66,7 @@ func (c *compiler) matches(x *ast.Binary) eval {
 func regexError(at ast.Node, err error) error {
 	switch {
 	case errors.As(err, new(*regex.SyntaxError)):
-		return ast.WithCondition(fail(at, "ArgumentError", "InvalidArgumentValue", "invalid regular expression: %v", err), ast.NewCondition(ast.ConditionInvalidRegex))
+		return ast.WithCondition(fail(at, "ArgumentError", "InvalidArgumentValue", "invalid regular expression: %v", err), apierror.NewCondition(apierror.ConditionInvalidRegex))
 	case errors.Is(err, regex.ErrTime):
 		return fail(at, "ArgumentError", "InvalidArgumentValue", "%v", err)
 	}

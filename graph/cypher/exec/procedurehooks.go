@@ -1,8 +1,8 @@
 package exec
 
 import (
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -21,7 +21,7 @@ func (r *run) Lock(entity value.Value) {
 }
 
 // Condition lets a procedure that catches the error of an inner query describe it.
-func (e *innerFailure) Condition() *ast.Condition { return e.condition }
+func (e *innerFailure) Condition() *apierror.Condition { return e.condition }
 
 // MemoryLimit returns the most bytes that the statement may hold, 0 for no limit, for procedures that estimate.
 func (r *run) MemoryLimit() int64 { return int64(r.inputs.MaxMemoryBytes) }

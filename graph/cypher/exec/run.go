@@ -2,11 +2,13 @@ package exec
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 	"unsafe"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/bind"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -113,6 +115,30 @@ func (e *LimitError) Error() string {
 		return "the query reached its time limit or was cancelled"
 	}
 	return fmt.Sprintf("the query reached its limit of %d (%s)", e.Value, e.Limit)
+}
+
+// APIError implements apierror.Coded. A time limit that is no apierror.TimeLimitError belongs to a transaction, or the client has
+// disconnected.
+func (e *LimitError) APIError() *apierror.Error {
+	if cause := apierror.Of(e.Cause); cause != nil && (cause.Code == apierror.Overloaded || errors.As(e.Cause, new(*apierror.TimeLimitError))) {
+		return cause
+	}
+	switch e.Limit {
+	case "rows":
+		return &apierror.Error{
+			Code: apierror.QueryLimitExceeded, Quota: apierror.LimitRows, Limit: e.Value, Used: e.Value, Hint: "return fewer rows with LIMIT, or page by a key",
+			Detail: fmt.Sprintf("The query exceeded its limit %s of %d", apierror.LimitRows, e.Value),
+		}
+	case "memory":
+		return &apierror.Error{
+			Code: apierror.QueryLimitExceeded, Quota: apierror.LimitMemory, Limit: e.Value, Used: e.Value, Hint: "collect(), ORDER BY, DISTINCT and long lists keep rows in memory",
+			Detail: fmt.Sprintf("The query exceeded its limit %s of %d", apierror.LimitMemory, e.Value),
+		}
+	}
+	if errors.Is(e, context.Canceled) {
+		return apierror.New(apierror.QueryLimitExceeded, "The query was cancelled")
+	}
+	return apierror.New(apierror.QueryLimitExceeded, "%s", apierror.Sentence(e.Error()))
 }
 
 // Unwrap returns the cause.

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -197,7 +197,7 @@ func parseInteger(text string) (value.Value, error) {
 		return truncated(f)
 	}
 	return value.Null, &Error{
-		Type: ArithmeticError, Detail: IntegerOverflow, Message: "the result of toInteger() does not fit in a 64-bit integer", Condition: ast.ConditionWrongType,
+		Type: ArithmeticError, Detail: IntegerOverflow, Message: "the result of toInteger() does not fit in a 64-bit integer", Condition: apierror.ConditionWrongType,
 	}
 }
 

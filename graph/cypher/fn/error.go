@@ -30,7 +30,7 @@ type Error struct {
 	Type, Detail string
 	// Message is for people.
 	Message string
-	// Condition is the name of an ast.Condition without arguments, or "".
+	// Condition is the name of an apierror.Condition without arguments, or "".
 	Condition string
 }
 

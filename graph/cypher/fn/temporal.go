@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/internal/datepattern"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -74,7 +74,7 @@ func byPattern(c *Context, kind value.Kind, text value.Value, pattern string) (v
 func temporalFrom(argument value.Value) func(value.Value, error) (value.Value, error) {
 	return func(v value.Value, err error) (value.Value, error) {
 		if err != nil && argument.Kind() == value.KindString && !errors.As(err, new(interface{ WellFormed() })) {
-			return value.Null, &Error{Type: ArgumentError, Detail: InvalidArgumentValue, Message: err.Error(), Condition: ast.ConditionUnreadableText}
+			return value.Null, &Error{Type: ArgumentError, Detail: InvalidArgumentValue, Message: err.Error(), Condition: apierror.ConditionUnreadableText}
 		}
 		return temporal(v, err)
 	}

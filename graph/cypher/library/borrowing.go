@@ -3,7 +3,7 @@ package library
 import (
 	"errors"
 
-	"github.com/hivellm/nexus/graph/cypher/ast"
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/procedures/apoc"
 	"github.com/hivellm/nexus/graph/cypher/regex"
@@ -28,7 +28,7 @@ var replaceMatches, _ = apoc.Lookup("apoc.text.replace")
 func regexReplace(c *fn.Context, args []value.Value) (value.Value, error) {
 	if _, err := c.Finder(args[1].Str()); errors.As(err, new(*regex.SyntaxError)) {
 		return value.Null, &fn.Error{
-			Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: "invalid regular expression: " + err.Error(), Condition: ast.ConditionInvalidRegex,
+			Type: fn.ArgumentError, Detail: fn.InvalidArgumentValue, Message: "invalid regular expression: " + err.Error(), Condition: apierror.ConditionInvalidRegex,
 		}
 	} else if err != nil {
 		return value.Null, err

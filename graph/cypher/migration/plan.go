@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 // Kind says why a list cannot be applied.
@@ -32,6 +34,15 @@ type Error struct {
 
 // Error implements error.
 func (e *Error) Error() string { return e.Message }
+
+var errorCodes = map[Kind]apierror.Code{
+	Invalid: apierror.BadRequest, Changed: apierror.MigrationChanged, OutOfOrder: apierror.MigrationOrder, NeedsBaseline: apierror.MigrationBaseline,
+}
+
+// APIError implements apierror.Coded.
+func (e *Error) APIError() *apierror.Error {
+	return &apierror.Error{Code: errorCodes[e.Kind], Detail: apierror.Sentence(e.Message), Hint: e.Hint}
+}
 
 func changed(script string, applied, statements int) *Error {
 	return &Error{

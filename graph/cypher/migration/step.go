@@ -2,15 +2,15 @@ package migration
 
 import (
 	"cmp"
-	"errors"
 	"iter"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 )
 
 // ErrOutdated means that a step was planned for another record than the database has.
-var ErrOutdated = errors.New("the record of migrations has changed meanwhile")
+var ErrOutdated = apierror.Sentinel(apierror.Conflict, "the record of migrations has changed meanwhile")
 
 // Change sets a state record, or deletes it if Text is "".
 type Change struct{ Name, Text string }

@@ -32,6 +32,9 @@ var layers = map[string]int{
 	"graph/value":  0,
 	"tenancy":      0,
 
+	"api/apierror": -1,
+	"api/types":    -2,
+
 	"graph/internal/recordkey": 0,
 	"graph/editdistance":       0,
 	"graph/phase":              0,

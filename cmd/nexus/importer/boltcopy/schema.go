@@ -10,6 +10,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v6/neo4j/dbtype"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/ast"
@@ -105,7 +106,7 @@ func (d *Download) writeSchema(ctx context.Context, rules []rule, existing []str
 	for _, r := range rules {
 		var refused *cypher.Error
 		switch err := trial.create(ctx, r.statement("")); {
-		case errors.As(err, &refused) && refused.Condition != nil && refused.Condition.Name == ast.ConditionEquivalentRule:
+		case errors.As(err, &refused) && refused.Condition != nil && refused.Condition.Name == apierror.ConditionEquivalentRule:
 		case refused != nil && trial.hasEquivalent(ctx, r, refused.Condition):
 			d.Notes.add(fmt.Sprintf("%.300s: the database has it already as `%s`", r.statement(""), refused.Condition.Arguments[0]), "")
 			continue
@@ -148,7 +149,7 @@ func (t *trialGraph) create(ctx context.Context, statement string) error {
 }
 
 // hasEquivalent reports whether a rule was refused only because the graph has it under another name. clash may be nil.
-func (t *trialGraph) hasEquivalent(ctx context.Context, r rule, clash *ast.Condition) bool {
+func (t *trialGraph) hasEquivalent(ctx context.Context, r rule, clash *apierror.Condition) bool {
 	alone := &trialGraph{graph: graph.Empty()}
 	if _, expires := r.settings[graph.ExpirySetting]; expires {
 		guard := rule{requirement: ":: ZONED DATETIME", relationship: r.relationship, labels: r.labels, properties: r.properties}
@@ -160,12 +161,12 @@ func (t *trialGraph) hasEquivalent(ctx context.Context, r rule, clash *ast.Condi
 		return false
 	}
 	switch clash.Name {
-	case ast.ConditionAlreadyConstrained:
+	case apierror.ConditionAlreadyConstrained:
 		return slices.ContainsFunc(t.graph.Constraints(), func(has graph.ConstraintDefinition) bool {
 			wanted := alone.graph.Constraints()[0].Kind
 			return has.Name == clash.Arguments[0] && (has.Kind == wanted || has.Kind == graph.Key)
 		})
-	case ast.ConditionAlreadyIndexed, ast.ConditionIndexedByConstraint:
+	case apierror.ConditionAlreadyIndexed, apierror.ConditionIndexedByConstraint:
 		return r.index != "" && slices.ContainsFunc(t.graph.Indexes(), func(has graph.IndexDefinition) bool {
 			return has.Name == clash.Arguments[0] && value.Equivalent(withoutTuning(has.Settings), withoutTuning(alone.graph.Indexes()[0].Settings))
 		})
