@@ -3,13 +3,13 @@ package api
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/internal/routing"
+	"github.com/hivellm/nexus/api/members"
 )
 
 // BoltAddresses returns the addresses at which clients reach the live nodes over Bolt, and that of the leader by itself. Both
 // may be empty.
 func (s *Service) BoltAddresses(ctx context.Context) (all, leader []string) {
-	return routing.BoltAddresses(ctx, s.node, s.machine)
+	return members.BoltAddresses(ctx, s.node, s.machine)
 }
 
 // BoltAddress returns the address at which clients reach this node over Bolt, "" for none.

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/tenancy"
@@ -21,7 +20,7 @@ func (s *Service) hubOfCells() cells.Hub {
 func (s *Service) Router() *cells.Router { return s.cells.Router }
 
 // CellLink returns the connections to other cells.
-func (s *Service) CellLink() *celllink.Link { return s.cells.Link }
+func (s *Service) CellLink() *cells.Link { return s.cells.Link }
 
 // LoadOf is Load for a message that is not authenticated yet. Only the cell that has the tenant bills it.
 func (s *Service) LoadOf(ctx context.Context, tenant tenancy.ID) *running.Load {

@@ -20,7 +20,6 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/loadcsv"
-	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/tenancy"
@@ -51,7 +50,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	defer host.Close()
 	dir := t.TempDir()
 	c := apitest.StartWith(t, 3, apitest.Options{TimeoutFactor: 4, Configure: func(node string, c *api.Config) {
-		c.Files = staging.Settings{Dir: filepath.Join(dir, node), Hosts: []string{host.URL}, TempDir: dir}
+		c.Files = loadcsv.Settings{Dir: filepath.Join(dir, node), Hosts: []string{host.URL}, TempDir: dir}
 	}})
 	account, key := c.Tenant(t, "ann")
 	leader, follower := c.Leader(t), c.Follower(t)

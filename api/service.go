@@ -23,23 +23,18 @@ import (
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/expirer"
-	"github.com/hivellm/nexus/api/internal/handover"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/internal/recent"
-	"github.com/hivellm/nexus/api/internal/residents"
-	"github.com/hivellm/nexus/api/internal/top"
-	"github.com/hivellm/nexus/api/internal/txnumber"
 	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/query"
-	"github.com/hivellm/nexus/api/query/staging"
+	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -74,7 +69,7 @@ type Config struct {
 	// LockWait is transactions.lock_wait: how long a statement waits for locks; 0 = the default, negative = no locks are taken.
 	LockWait time.Duration
 	// Files says what LOAD CSV may read on this node; the zero value allows nothing but uploads.
-	Files staging.Settings
+	Files loadcsv.Settings
 	// Audit records who did what; nil for none. Its owner closes it after the service.
 	Audit *audit.Log
 	// AuditHeadsEvery is how often the heads of the audit logs are written to the replicated log; 0 = 10 s.
@@ -118,7 +113,7 @@ type Service struct {
 	reads     *tx.Table // held by connections, and have only read
 	running   *running.Table
 	views     *views.Cache
-	messages  messagesize.Policy
+	messages  admission.SizePolicy
 	digests   *digest.Keeper
 	health    *health.Monitor
 	control   *control.Plane  // nil if no hub is configured
@@ -136,13 +131,13 @@ type Service struct {
 	expirer         *expirer.Expirer
 	catalog         *plans.Catalog
 	components      Components
-	courier         *handover.Courier
+	courier         *cells.Courier
 	pipeline        *lifecycle.Pipeline
-	recent          *recent.Recorder
-	top             *top.View
-	txNumbers       *txnumber.Directory
+	recent          *running.Recent
+	top             *health.Top
+	txNumbers       *transaction.Numbers
 	operations      operations
-	residents       residents.List
+	residents       residentList
 	auditHeadsEvery time.Duration
 	authFailures    authFailures
 
@@ -158,9 +153,9 @@ func New(c Config) (*Service, error) {
 	s := &Service{
 		Explainer: apierror.NewExplainer(c.Logger), machine: c.Machine, node: c.Node, version: c.Version, logger: c.Logger, settings: c.TenantSettings,
 		audit: c.Audit, auditHeadsEvery: cmp.Or(c.AuditHeadsEvery, headsEvery),
-		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries), recent: new(recent.Recorder),
+		txs: tx.NewTable(), reads: tx.NewTable(), running: running.NewTable(c.Queries), recent: new(running.Recent),
 	}
-	s.messages = messagesize.Policy{Machine: c.Machine, Node: messagesize.OfNode(s.running.MemoryLimit()), ByPlan: c.MessagesByPlan}
+	s.messages = admission.SizePolicy{Machine: c.Machine, Node: admission.SizeLimitOfNode(s.running.MemoryLimit()), ByPlan: c.MessagesByPlan}
 	s.running.CountProcessorTime(s.recent)
 	s.views = views.New(c.Machine, s.running)
 	replaced := func(place fsm.Place, g *graph.Graph) uint64 {
@@ -225,7 +220,7 @@ func (s *Service) openParts(c Config) (err error) {
 	})
 	s.running.BillTo(s.gate.CountTime)
 	s.running.ExplainBy(func(cause error) error { return s.Explain(cause) })
-	s.courier = handover.New(handover.Config{
+	s.courier = cells.NewCourier(cells.CourierConfig{
 		Log: c.Audit, Node: c.Node, Machine: c.Machine, Cells: s.cells, Requests: func() int64 { return s.Group.Requests() }, Record: s.recordEvent, Logger: c.Logger,
 	})
 	s.Group = members.New(members.Config{
@@ -233,8 +228,8 @@ func (s *Service) openParts(c Config) (err error) {
 		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: s.control, AuditPending: s.courier.Pending,
 	})
 	s.pipeline = lifecycle.New(s.gate, s.Group, s, s.recent, c.Tracer)
-	s.top = top.New(c.Machine, c.Node, s.gate, s.recent)
-	s.txNumbers, err = txnumber.New(txnumber.Config{Node: c.Node, Leader: s.leader, Gate: s.gate, Txs: s.txs, Secret: c.Secret, ClusterID: c.ClusterID})
+	s.top = health.NewTop(c.Machine, c.Node, s.gate, s.recent)
+	s.txNumbers, err = transaction.NewNumbers(transaction.NumbersConfig{Node: c.Node, Leader: s.leader, Gate: s.gate, Txs: s.txs, Secret: c.Secret, ClusterID: c.ClusterID})
 	if err != nil {
 		return err
 	}
@@ -262,7 +257,7 @@ func (s *Service) Health() *health.Monitor { return s.health }
 func (s *Service) Idempotency() *idempotency.Records { return s.records }
 
 // Top returns the rankings of tenants for operators.
-func (s *Service) Top() *top.View { return s.top }
+func (s *Service) Top() *health.Top { return s.top }
 
 // openTransactions returns how many transactions of several statements this node holds.
 func (s *Service) openTransactions() int { return s.txs.Count() + s.reads.Count() }

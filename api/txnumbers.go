@@ -1,6 +1,6 @@
 package api
 
-import "github.com/hivellm/nexus/api/internal/txnumber"
+import "github.com/hivellm/nexus/api/query/transaction"
 
 // TxNumbers returns the numbers by which Neo4j's HTTP interfaces name open transactions.
-func (s *Service) TxNumbers() *txnumber.Directory { return s.txNumbers }
+func (s *Service) TxNumbers() *transaction.Numbers { return s.txNumbers }

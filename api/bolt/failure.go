@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/neostatus"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/running"
 )
@@ -47,7 +46,7 @@ func failureOf(err error) *failure {
 	case errors.As(err, &refused):
 		f := neostatus.Translate(refused)
 		return &failure{f.Code, f.Message}
-	case errors.Is(err, stopping.Err):
+	case errors.Is(err, running.ErrStopping):
 		return failureOf(errStopping)
 	case errors.As(err, &unfit):
 		return &failure{"Neo.ClientError.Statement.TypeError", unfit.What}

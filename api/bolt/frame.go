@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/running"
 )
 
@@ -164,7 +164,7 @@ func (in *inbox) counter() *running.Load {
 }
 
 // admitted says who counts the memory of large messages from now on, and how large they may be.
-func (in *inbox) admitted(count func() *running.Load, most int, raised func() messagesize.Limit) {
+func (in *inbox) admitted(count func() *running.Load, most int, raised func() admission.SizeLimit) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.count, in.most, in.raised = count, most, raised

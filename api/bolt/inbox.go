@@ -9,7 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/api/internal/messagesize"
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/socket"
 )
@@ -41,7 +41,7 @@ type inbox struct {
 	bytes   uint64
 	most    int // bounds a message, unless raised allows more
 	// raised returns the limit of the tenant; nil before the login.
-	raised func() messagesize.Limit
+	raised func() admission.SizeLimit
 	// count returns a counter for the memory of a large message; nil before the login.
 	count func() *running.Load
 }

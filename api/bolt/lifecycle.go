@@ -4,7 +4,6 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -18,7 +17,7 @@ func (s *session) beginRequest() {
 	s.current = s.server.config.Service.Pipeline().Begin(lifecycle.Bolt, s.id)
 	s.current.Principal, s.current.Permission = s.principal, tenancy.FunctionByPlan
 	if s.tx != nil {
-		s.current.Parent = traceparent.FromMetadata(s.tx.metadata)
+		s.current.Parent = lifecycle.TraceParentFromMetadata(s.tx.metadata)
 	}
 }
 

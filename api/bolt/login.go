@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/socket"
@@ -110,7 +110,7 @@ func (s *session) loginWith(credential string) error {
 	s.stage, s.credential, s.parsed, s.principal = ready, credential, tenancy.ParseCredential(credential), principal
 	s.tenant = tenant
 	most := s.server.config.MaxMessageBytes
-	s.in.admitted(s.newLoad, most, func() messagesize.Limit { return s.server.config.Service.MessageLimit(tenant, int64(most)) })
+	s.in.admitted(s.newLoad, most, func() admission.SizeLimit { return s.server.config.Service.MessageLimit(tenant, int64(most)) })
 	return nil
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
@@ -41,7 +41,7 @@ func (s *session) passRate(turn ledger.TurnKind, timeout time.Duration) (time.Ti
 	}
 	if refused, ok := errors.AsType[*apierror.Error](context.Cause(waited)); ok { // for its memory, or because the server stops
 		return time.Time{}, refused
-	} else if context.Cause(waited) == stopping.Err {
+	} else if context.Cause(waited) == running.ErrStopping {
 		return time.Time{}, errStopping
 	} else if context.Cause(waited) != errWaitOver {
 		return time.Time{}, errInterrupted

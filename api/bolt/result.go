@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
@@ -178,7 +177,7 @@ func (r *result) await() error {
 	}
 	err := r.session.in.await(ended)
 	_ = conn.SetReadDeadline(time.Time{}) // a lost connection shows at the next message
-	if err == stopping.Err && r.session.current.Permission != tenancy.FunctionCypherRead && !r.session.tx.mayHoldLocks() {
+	if err == running.ErrStopping && r.session.current.Permission != tenancy.FunctionCypherRead && !r.session.tx.mayHoldLocks() {
 		r.detached = true // the write has been applied, and must not fail with an error that drivers retry
 		return nil
 	} else if err != nil {

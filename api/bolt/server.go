@@ -12,8 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/damping"
-	"github.com/hivellm/nexus/api/internal/celllink"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -32,7 +31,7 @@ type Config struct {
 	MaxMessageBytes int
 	// OpenKey is the key of clients on this machine that bring none; zero = every client needs one.
 	OpenKey tenancy.Secret
-	Damping *damping.Damping
+	Damping *socket.Damping
 	Logger  *slog.Logger
 	Limits  socket.Limits
 }
@@ -58,7 +57,7 @@ func New(c Config) *Server {
 	s := &Server{config: c, spares: new(spares), last: new(atomic.Uint64), shutdown: new(shutdown)}
 	s.stopping, s.beginStopping = context.WithCancel(context.Background())
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
-	s.fromCells = socket.NewWithLimits(c.Service.CellLink().Listener(celllink.Bolt), c.Logger, c.Limits, s.welcomeCell)
+	s.fromCells = socket.NewWithLimits(c.Service.CellLink().Listener(cells.Bolt), c.Logger, c.Limits, s.welcomeCell)
 	c.Service.AddFigures(s.figures)
 	return s
 }

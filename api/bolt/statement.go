@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/traceparent"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
@@ -33,7 +33,7 @@ func (s *session) run(f []value.Value) error {
 		r.database, request.Database = s.named(options.database), options.database
 		request.ReadOnly, request.Timeout = options.readOnly, options.timeout
 		request.Metadata, r.filter = options.metadata, options.filter.over(s.filter)
-		s.current.Parent = traceparent.FromMetadata(options.metadata)
+		s.current.Parent = lifecycle.TraceParentFromMetadata(options.metadata)
 	}
 	request.TraceID = s.current.Parent.TraceID()
 	s.watchdog.set(true)

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/running"
 )
 
 // While its server stops, a session refuses RUN, BEGIN and ROUTE, and answers all else. Whenever it waits for its client, it rolls
@@ -23,7 +23,7 @@ import (
 // of a lost connection, after which it cannot know whether its COMMIT or its statement has run.
 const stopLinger = 500 * time.Millisecond
 
-var errStopping = apierror.New(apierror.Draining, "%s", apierror.Sentence(stopping.Err.Error()))
+var errStopping = apierror.New(apierror.Draining, "%s", apierror.Sentence(running.ErrStopping.Error()))
 
 // stopper takes a session through the stop of its server.
 type stopper struct {
@@ -108,7 +108,7 @@ func (p *stopper) whileLocksMayBeHeld(ctx context.Context) (_ context.Context, r
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	unregister := context.AfterFunc(p.session.server.stopping, func() {
-		time.AfterFunc(stopLinger, func() { cancel(stopping.Err) }) // harmless after release
+		time.AfterFunc(stopLinger, func() { cancel(running.ErrStopping) }) // harmless after release
 	})
 	return ctx, func() {
 		unregister()

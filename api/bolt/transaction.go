@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/traceparent"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/value"
@@ -59,7 +59,7 @@ func (s *session) begin(f []value.Value) error {
 	if err != nil {
 		return err
 	}
-	s.current.Parent, s.current.Operation = traceparent.FromMetadata(options.metadata), "BEGIN"
+	s.current.Parent, s.current.Operation = lifecycle.TraceParentFromMetadata(options.metadata), "BEGIN"
 	s.current.Trace(s.context)
 	if err := s.renew(); err != nil {
 		return err

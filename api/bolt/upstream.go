@@ -13,8 +13,7 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
-	"github.com/hivellm/nexus/api/internal/celllink"
-	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/packstream"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/socket"
@@ -62,7 +61,7 @@ func (s *session) connect(to tenancy.Location, credential string) (moved tenancy
 		answer, err = l.greet(g)
 	}
 	if !spare || err != nil { // the owner may have closed it, and a greeting can be repeated
-		conn, unreachable := service.CellLink().Dial(s.grace, to.Cell, celllink.Bolt)
+		conn, unreachable := service.CellLink().Dial(s.grace, to.Cell, cells.Bolt)
 		if unreachable != nil {
 			return moved, unreachable
 		}
@@ -209,7 +208,7 @@ func (s *session) relay(m message) (again bool, err error) {
 		if tag == tagCommit {
 			ctx = s.patience
 		}
-		if last, err = u.receive(ctx, s.out.add); err == stopping.Err || err != nil && tag == tagCommit && s.patience.Err() != nil {
+		if last, err = u.receive(ctx, s.out.add); err == running.ErrStopping || err != nil && tag == tagCommit && s.patience.Err() != nil {
 			last, err = s.stopper.finishLate(tag)
 		}
 		return err

@@ -7,7 +7,6 @@ import (
 	"encoding/binary"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/seal"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -17,7 +16,7 @@ const (
 	plainSize = 1 + 4 + 8
 )
 
-var format = seal.Format{Prefix: prefix, Purpose: "nexus bookmark v1", MinPayload: plainSize, MaxToken: 256}
+var format = SealFormat{Prefix: prefix, Purpose: "nexus bookmark v1", MinPayload: plainSize, MaxToken: 256}
 
 // ErrInvalid means that a string is not a bookmark of this tenant on this cluster.
 var ErrInvalid = apierror.Sentinel(apierror.BookmarkInvalid, "the bookmark is not valid for this key on this cluster")
@@ -29,7 +28,7 @@ type Position struct {
 }
 
 // Sealer seals and opens the bookmarks of one cluster. It is safe for concurrent use.
-type Sealer struct{ key *seal.Key }
+type Sealer struct{ key *SealKey }
 
 // NewSealer derives the cluster's bookmark key.
 func NewSealer(clusterSecret []byte, clusterID string) (*Sealer, error) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -48,7 +48,7 @@ func (k *Keeper) replacements(ctx context.Context) {
 				told = err.Error()
 				k.config.Logger.Error("replacing the damaged store failed, will retry", "error", told)
 			}
-			if err != nil && !sleep.For(ctx, min(minInterval, k.config.Every)) {
+			if err != nil && !leader.Sleep(ctx, min(minInterval, k.config.Every)) {
 				return
 			}
 		}

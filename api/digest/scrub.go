@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 )
 
 const (
@@ -90,7 +90,7 @@ func (k *Keeper) recountAll(ctx context.Context, r *recount) {
 	for round, rested := false, began; !round && r.err == nil; {
 		round, r.err = k.config.Machine.Integrity().ScrubStep()
 		if worked := time.Since(rested); worked > workSlice {
-			if !sleep.For(ctx, worked) {
+			if !leader.Sleep(ctx, worked) {
 				r.err = ctx.Err()
 			}
 			rested = time.Now()

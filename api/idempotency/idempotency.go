@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/wire"
@@ -175,7 +174,7 @@ func (r *Records) Claim(ctx context.Context, p tenancy.Principal, key string, pa
 
 // awaitEnd waits until this node no longer has a claim on the key, and reports whether that happened in time.
 func (c *Claim) awaitEnd(ctx context.Context) bool {
-	for sleep.For(ctx, pollEvery) {
+	for leader.Sleep(ctx, pollEvery) {
 		record, found := c.records.machine.IdempotencyRecord(c.principal.Tenant(), c.step.Key.Key)
 		if !found || !fsm.RequestRuns(record) {
 			return true
@@ -194,7 +193,7 @@ func (c *Claim) send(ctx context.Context, kind command.RequestStep, ended outcom
 		found, err := c.records.propose.Do(ctx, c.principal, s)
 		code := apierror.CodeOf(err)
 		again := code == apierror.UnknownOutcome || inDoubt && code == apierror.NoLeader
-		if !again || !sleep.For(ctx, pollEvery) {
+		if !again || !leader.Sleep(ctx, pollEvery) {
 			return found, err
 		}
 	}

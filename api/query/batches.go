@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
@@ -82,7 +81,7 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 		Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			return cypher.Summary{}, write(draft)
 		},
-		Options: cypher.Options{Pacer: b.run.Running}, Request: id, Wrote: b.run.Running.Wrote, NewIDs: true, Patience: relay.OutcomeWait, Waiter: b.engine.transactions.WaiterOf(b.run), Origin: b.run.Origin,
+		Options: cypher.Options{Pacer: b.run.Running}, Request: id, Wrote: b.run.Running.Wrote, NewIDs: true, Patience: forward.OutcomeWait, Waiter: b.engine.transactions.WaiterOf(b.run), Origin: b.run.Origin,
 	})
 	if err != nil {
 		return name, nil, b.failed(err)
@@ -126,10 +125,10 @@ func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id comman
 		return statement.Summary{}, fmt.Errorf("encode a forwarded write: %w", err)
 	}
 	defer awaitLeader(r.Running)()
-	guarded := &relay.GuardedSink{Sink: sink}
+	guarded := &forward.GuardedSink{Sink: sink}
 	ctx, giveUp := e.withResponseGrace(ctx, node, id, guarded)
 	defer giveUp()
-	ctx, release := relay.WhileTermLasts(ctx, e.machine, term, guarded.Abandon)
+	ctx, release := forward.WhileTermLasts(ctx, e.machine, term, guarded.Abandon)
 	defer release()
 	end, err := forward.Do(ctx, e.node, node, MethodCypher, request, guarded, r.Input.Load.Grow)
 	var failure *forward.Failure
@@ -137,7 +136,7 @@ func (e *Engine) forwardBatches(ctx context.Context, r *statement.Run, id comman
 	case err == nil:
 		return decodeSummary(end)
 	case errors.As(err, &failure):
-		return statement.Summary{}, relay.RemoteError(err)
+		return statement.Summary{}, forward.RemoteError(err)
 	case errors.Is(err, peer.ErrNotTaken):
 		return statement.Summary{}, leader.ErrNotTaken
 	}

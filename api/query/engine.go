@@ -12,17 +12,14 @@ import (
 	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/bulk"
-	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/internal/migrate"
 	"github.com/hivellm/nexus/api/query/loadcsv"
-	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/api/running"
@@ -59,9 +56,9 @@ type Config struct {
 	// Tracer is nil if the node exports no spans.
 	Tracer trace.Tracer
 	// Files says what LOAD CSV may read; the zero value is valid.
-	Files staging.Settings
+	Files loadcsv.Settings
 	// Stopping is the node's stop; nil if nothing stops it in order.
-	Stopping *stopping.Stages
+	Stopping *running.StopStages
 }
 
 // Databases creates and drops databases. Errors are *apierror.Error.
@@ -86,11 +83,11 @@ type Engine struct {
 	records      *idempotency.Records
 	tracer       trace.Tracer
 	maxStaleness time.Duration
-	stopping     *stopping.Stages
+	stopping     *running.StopStages
 	remoteWrites *remoteWrites
 
 	preparer     *statement.Preparer
-	consistency  *consistency.Resolver
+	consistency  *statement.ConsistencyResolver
 	files        *loadcsv.Store
 	steps        *bulk.StepWriter
 	activity     *activity.Monitor
@@ -111,8 +108,8 @@ func New(c Config) (*Engine, error) {
 	}
 	e := &Engine{
 		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
-		running: c.Running, views: c.Views, databases: c.Databases, commands: c.Commands, records: c.Records, tracer: c.Tracer, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, stopping.New()),
-		consistency: consistency.New(c.Machine, c.Node, c.Leader, c.Sealer),
+		running: c.Running, views: c.Views, databases: c.Databases, commands: c.Commands, records: c.Records, tracer: c.Tracer, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, running.NewStopStages()),
+		consistency: statement.NewConsistencyResolver(c.Machine, c.Node, c.Leader, c.Sealer),
 	}
 	e.activity = activity.New(activity.Config{
 		Machine: c.Machine, Node: c.Node, Gate: c.Gate, Running: c.Running, Txs: c.Txs, Explainer: c.Explainer, Secret: c.Secret,

@@ -6,16 +6,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/traceparent"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/graph/phase"
 
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
@@ -83,7 +81,7 @@ func (r *Hop) permission() (tenancy.Function, error) {
 
 func encodeHop(ctx context.Context, r *statement.Run, id command.RequestID, term uint64) ([]byte, error) {
 	q := r.Input
-	parameters, err := relay.EncodeCounted(q.Parameters, q.Load)
+	parameters, err := forward.EncodeCounted(q.Parameters, q.Load)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +89,7 @@ func encodeHop(ctx context.Context, r *statement.Run, id command.RequestID, term
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
 		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: statement.Strong,
 		TimeoutMs: remaining(ctx).Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
-		More: HopMore{q.Format, relay.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.TraceID, q.Migration, q.DatabaseID, traceparent.Of(ctx)},
+		More: HopMore{q.Format, forward.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.TraceID, q.Migration, q.DatabaseID, lifecycle.TraceParentOf(ctx)},
 	})
 }
 
@@ -116,7 +114,7 @@ func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink stateme
 	case err == nil:
 		return decodeSummary(end)
 	case errors.As(err, &failure):
-		return statement.Summary{}, relay.RemoteError(err)
+		return statement.Summary{}, forward.RemoteError(err)
 	case errors.Is(err, peer.ErrTooLarge):
 		return statement.Summary{}, apierror.New(apierror.QueryLimitExceeded, "%s", apierror.Sentence(peer.TextOf(err)))
 	case ctx.Err() != nil:
@@ -127,14 +125,14 @@ func (e *Engine) forwardRead(ctx context.Context, r *statement.Run, sink stateme
 	return statement.Summary{}, fmt.Errorf("%w: %w", leader.ErrNotTaken, err)
 }
 
-// lateDeadline ends with its context, but reports a deadline that is relay.ResponseGrace later. On the other node the query then
+// lateDeadline ends with its context, but reports a deadline that is forward.ResponseGrace later. On the other node the query then
 // ends by the time limit in its Hop, whose error names the limit, and not by the call's deadline, whose error does not.
 type lateDeadline struct{ context.Context }
 
 // Deadline implements context.Context.
 func (c lateDeadline) Deadline() (time.Time, bool) {
 	deadline, bounded := c.Context.Deadline()
-	return deadline.Add(relay.ResponseGrace), bounded
+	return deadline.Add(forward.ResponseGrace), bounded
 }
 
 // forwardWrite sends a write to the leader. Meanwhile this node watches its own state machine for the write, so that it learns the
@@ -151,7 +149,7 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id command.
 	}
 	watch := e.machine.Watches().AddForwarded(id, term)
 	defer watch.Cancel()
-	guarded := &relay.GuardedSink{Sink: sink}
+	guarded := &forward.GuardedSink{Sink: sink}
 	defer awaitLeader(r.Running)()
 	end, err := e.sendWrite(ctx, node, id, request, watch, guarded, r.Input.Load)
 	var failure *forward.Failure
@@ -159,7 +157,7 @@ func (e *Engine) forwardWrite(ctx context.Context, r *statement.Run, id command.
 	case err == nil:
 		return decodeSummary(end)
 	case errors.As(err, &failure):
-		if err = relay.RemoteError(err); !relay.IsUnknownOutcome(err) {
+		if err = forward.RemoteError(err); !forward.IsUnknownOutcome(err) {
 			return statement.Summary{}, err
 		} // the leader is stopping or was replaced: this node's machine may still learn the outcome
 	case errors.Is(err, peer.ErrNotTaken):
@@ -192,11 +190,11 @@ func awaitLeader(q *running.Query) (answered func()) {
 
 // sendWrite sends a write to the leader and receives the response. It gives up if the leader stays silent although the watch has
 // learned the outcome, so that a hung leader cannot delay the result.
-func (e *Engine) sendWrite(ctx context.Context, node string, id command.RequestID, request []byte, watch *fsm.Watch, guarded *relay.GuardedSink, load *running.Load) ([]byte, error) {
+func (e *Engine) sendWrite(ctx context.Context, node string, id command.RequestID, request []byte, watch *fsm.Watch, guarded *forward.GuardedSink, load *running.Load) ([]byte, error) {
 	ctx, giveUp := e.withResponseGrace(ctx, node, id, guarded)
 	defer giveUp()
-	timer := time.AfterFunc(relay.ResponseGrace/4, func() { // most responses arrive sooner, and need no goroutine
-		relay.AfterOutcome(ctx, watch, func() {
+	timer := time.AfterFunc(forward.ResponseGrace/4, func() { // most responses arrive sooner, and need no goroutine
+		forward.AfterOutcome(ctx, watch, func() {
 			if guarded.Abandon() {
 				giveUp()
 			}
@@ -206,19 +204,19 @@ func (e *Engine) sendWrite(ctx context.Context, node string, id command.RequestI
 	return forward.Do(ctx, e.node, node, MethodCypher, request, guarded, load.Grow)
 }
 
-// withResponseGrace returns a context that ends relay.ResponseGrace after the deadline of ctx, or at once if ctx is cancelled.
+// withResponseGrace returns a context that ends forward.ResponseGrace after the deadline of ctx, or at once if ctx is cancelled.
 // The leader has the same deadline, and its response at that deadline says more than a local timeout. A response that has begun also
 // outlasts the grace period of a stop, since its write is applied.
-func (e *Engine) withResponseGrace(ctx context.Context, node string, id command.RequestID, response *relay.GuardedSink) (context.Context, context.CancelFunc) {
+func (e *Engine) withResponseGrace(ctx context.Context, node string, id command.RequestID, response *forward.GuardedSink) (context.Context, context.CancelFunc) {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		cancelSoon := func() { time.AfterFunc(relay.ResponseGrace, cancel) } // harmless if the call has returned by then
+		cancelSoon := func() { time.AfterFunc(forward.ResponseGrace, cancel) } // harmless if the call has returned by then
 		switch {
 		case errors.Is(ctx.Err(), context.DeadlineExceeded):
 			cancelSoon()
-		case errors.Is(context.Cause(ctx), stopping.Err) && response.Started():
+		case errors.Is(context.Cause(ctx), running.ErrStopping) && response.Started():
 			context.AfterFunc(e.stopping.Patience(), cancelSoon)
-		case errors.Is(context.Cause(ctx), stopping.Err) && e.withdraw(node, id):
+		case errors.Is(context.Cause(ctx), running.ErrStopping) && e.withdraw(node, id):
 			context.AfterFunc(e.stopping.Patience(), cancel)
 		default:
 			cancel()

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hivellm/nexus/api/query/internal/projection"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -23,7 +23,7 @@ func (s *sized) Bytes() int64 { return s.mebibytes << 20 }
 // rig has a catalog of 10 MiB.
 type rig struct {
 	*testing.T
-	catalog       *projection.Catalog
+	catalog       *statement.Projections
 	table         *running.Table
 	term, dropped atomic.Uint64
 }
@@ -33,21 +33,21 @@ func inRig(t *testing.T, test func(*rig)) {
 		table := running.NewTable(running.Config{MemoryBytes: 20 << 20})
 		r := &rig{T: t, table: table}
 		r.term.Store(1)
-		r.catalog = projection.NewCatalog(projection.Config{Term: r.term.Load, Running: table, Exists: func(p fsm.Place) bool { return p.Tenant.Number() != r.dropped.Load() }})
+		r.catalog = statement.NewProjections(statement.ProjectionConfig{Term: r.term.Load, Running: table, Exists: func(p fsm.Place) bool { return p.Tenant.Number() != r.dropped.Load() }})
 		test(r)
 		r.term.Store(0)
-		<-time.After(2 * projection.SweepEvery)
+		<-time.After(2 * statement.SweepEvery)
 		if held := table.Figures().MemoryBytes; held != 0 {
 			t.Errorf("a node that no longer leads holds %d bytes", held)
 		}
 	})
 }
 
-func (r *rig) of(tenant uint64) *projection.Session {
-	return &projection.Session{Catalog: r.catalog, Place: fsm.Place{Tenant: tenancy.IDFromNumber(tenant)}}
+func (r *rig) of(tenant uint64) *statement.ProjectionSession {
+	return &statement.ProjectionSession{Catalog: r.catalog, Place: fsm.Place{Tenant: tenancy.IDFromNumber(tenant)}}
 }
 
-func put(s *projection.Session, name string, p fn.Projection) error {
+func put(s *statement.ProjectionSession, name string, p fn.Projection) error {
 	return s.Update(name, func(fn.Projection) (fn.Projection, error) { return p, nil })
 }
 
@@ -71,7 +71,7 @@ func TestCatalog_EndsProjections(t *testing.T) {
 		r.put(1, "listed", 1, true)
 		r.put(2, "dropped", 1, true)
 		r.dropped.Store(2)
-		<-time.After(projection.MaxIdle - time.Minute)
+		<-time.After(statement.MaxProjectionIdle - time.Minute)
 		r.of(1).Use("used")
 		r.want(1, "listed", "used")
 		r.want(2)
@@ -93,8 +93,8 @@ func TestCatalog_GivesEachTenantItsShare(t *testing.T) {
 		r.want(1, "new", "old")
 		r.put(2, "small", 3, true)
 		r.want(1, "new")
-		for i := range projection.MaxPerTenant + 1 {
-			r.put(3, fmt.Sprint(i), 0, i < projection.MaxPerTenant)
+		for i := range statement.MaxPerTenant + 1 {
+			r.put(3, fmt.Sprint(i), 0, i < statement.MaxPerTenant)
 		}
 	})
 }
@@ -119,8 +119,8 @@ func TestCatalog_SharesTheMemoryOfQueries(t *testing.T) {
 		table := r.table
 		go table.Watch(r.Context(), func() bool { return false }, nil)
 		r.put(1, "small", 0, true)
-		if held := table.Figures().MemoryBytes; held != projection.MinBytes {
-			r.Errorf("a small projection is charged %d bytes, want %d", held, projection.MinBytes)
+		if held := table.Figures().MemoryBytes; held != statement.MinBytes {
+			r.Errorf("a small projection is charged %d bytes, want %d", held, statement.MinBytes)
 		}
 		r.put(1, "large", 9, true)
 		for _, tenant := range []uint64{2, 3} {

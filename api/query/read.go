@@ -9,9 +9,8 @@ import (
 	"github.com/hivellm/nexus/graph/phase"
 
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/consistency"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -56,11 +55,11 @@ func (e *Engine) readStrong(ctx context.Context, r *statement.Run, summary state
 				return statement.Summary{}, err
 			}
 			served, err := e.evaluate(ctx, r, index, summary, sink)
-			if !consistency.IsLocalFailure(err) || e.leader.Term() != 0 {
+			if !statement.IsLocalFailure(err) || e.leader.Term() != 0 {
 				return served, err
 			} // nothing was sent yet: the leader serves the read
 		}
-		guarded := &relay.GuardedSink{Sink: sink}
+		guarded := &forward.GuardedSink{Sink: sink}
 		served, err := e.forwardRead(ctx, r, guarded)
 		if !errors.Is(err, leader.ErrNotTaken) || guarded.Started() {
 			return served, err
@@ -78,7 +77,7 @@ func (e *Engine) readOnLeader(ctx context.Context, r *statement.Run, sink statem
 			return statement.Summary{}, err
 		}
 	}
-	guarded := &relay.GuardedSink{Sink: sink}
+	guarded := &forward.GuardedSink{Sink: sink}
 	return leader.Do(ctx, e.leader, func(uint64) (statement.Summary, error) {
 		return e.readHere(ctx, r, sink)
 	}, func(string, uint64) (statement.Summary, error) {

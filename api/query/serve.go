@@ -5,11 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/traceparent"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
@@ -30,7 +29,7 @@ func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.Serv
 		if term := e.leader.Term(); term == 0 || term != request.Term && !request.ID.IsZero() { // any leader may serve a read
 			return nil, nil, leader.NotHere("this node leads term %d, but the request is for term %d", term, request.Term)
 		}
-		ctx, endSpan := traceparent.Resume(ctx, e.tracer, request.More.Span)
+		ctx, endSpan := lifecycle.ResumeTrace(ctx, e.tracer, request.More.Span)
 		defer endSpan()
 		summary, err := e.runRemote(ctx, from, request, held, sink)
 		if errors.Is(err, leader.ErrNotTaken) {
@@ -54,7 +53,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	load, since := e.running.Load(ctx, running.RequestOf(principal)), time.Now()
 	defer load.Release()
 	forward.MarkSends(sink, load.AwaitClient)
-	parameters, err := relay.DecodeParameters(remote.Parameters, load)
+	parameters, err := forward.DecodeParameters(remote.Parameters, load)
 	if err != nil {
 		return statement.Summary{}, err
 	}
@@ -77,7 +76,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,
-		Metadata: relay.DecodeMetadata(remote.More.Metadata), DatabaseID: remote.More.DatabaseID,
+		Metadata: forward.DecodeMetadata(remote.More.Metadata), DatabaseID: remote.More.DatabaseID,
 		Since: since, Load: load, RequestID: remote.More.RequestID, TraceID: remote.More.TraceID,
 	}})
 	if err != nil {

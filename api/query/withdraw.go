@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
@@ -50,7 +50,7 @@ func (w *remoteWrites) serveWithdraw(_ context.Context, _ string, request []byte
 	if err := wire.Unmarshal(request, &id); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request: %v", err)
 	}
-	w.remove(id, stopping.Err)
+	w.remove(id, running.ErrStopping)
 	return nil, nil
 }
 

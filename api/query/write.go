@@ -5,11 +5,11 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/bulk"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
@@ -180,5 +180,5 @@ func requestHash(r *statement.Run) [32]byte {
 	if r.Query != nil && r.Query.Kind() == cypher.KindDatabase { // it may create or drop the request's own
 		database = r.Input.ReplacedID
 	}
-	return idempotency.Hash([]byte(r.Input.Route), []byte(database), []byte(r.Input.Query), relay.EncodeParameters(r.Input.Parameters))
+	return idempotency.Hash([]byte(r.Input.Route), []byte(database), []byte(r.Input.Query), forward.EncodeParameters(r.Input.Parameters))
 }

@@ -16,9 +16,6 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/internal/stopping"
-	"github.com/hivellm/nexus/api/internal/traceparent"
-	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/tenancy"
@@ -56,7 +53,7 @@ type call struct {
 	uploaded       uint64 // the bytes of a body that the handler has read
 	load           *running.Load
 	charge         admission.Charge
-	grace          stopping.Grace    // of a tenant's request
+	grace          running.StopGrace // of a tenant's request
 	recorder       *responseRecorder // nil unless the request has claimed its Idempotency-Key
 	request        *http.Request
 	response       *echo.Response
@@ -85,7 +82,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		header := c.Response().Header()
 		header[headerRequestID], header[headerNode], header[echo.HeaderCacheControl] = named[0:1:1], named[1:2:2], named[2:3:3]
 		request, credential := s.service.Pipeline().Begin(lifecycle.HTTP, requestID), ""
-		request.Parent = traceparent.FromHeader(c.Request().Header)
+		request.Parent = lifecycle.TraceParentFromHeader(c.Request().Header)
 		c.Set(keyLifecycle, &request)
 		defer func() { s.finish(c, &request, credential) }()
 		defer func() {
@@ -121,7 +118,7 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 			s.damp(c, credential, err)
 			return err
 		}
-		connections.Of(c.Request().Context()).UsedBy(request.Principal.Tenant(), request.Started)
+		trackedConnOf(c.Request().Context()).UsedBy(request.Principal.Tenant(), request.Started)
 		if c.Request().Method == http.MethodOptions {
 			return refuseOptions(c)
 		}
@@ -216,7 +213,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			s.cancelBeyondRate(request, r)
 			return err
 		}
-		if !connections.Of(request.context).Keep() {
+		if !trackedConnOf(request.context).Keep() {
 			return errConnectionClosed
 		}
 		if err := s.readBody(request, r); err != nil {

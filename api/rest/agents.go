@@ -8,7 +8,7 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/hivellm/nexus/api/internal/traceparent"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apierror"
@@ -93,7 +93,7 @@ func (s *Server) agents(c *call) error {
 }
 
 // parentInMessage returns the traceparent in the _meta of an MCP message, where MCP's SDKs put it.
-func parentInMessage(text []byte) traceparent.Parent {
+func parentInMessage(text []byte) lifecycle.TraceParent {
 	var message struct {
 		Params struct {
 			Meta struct {
@@ -104,5 +104,5 @@ func parentInMessage(text []byte) traceparent.Parent {
 	if bytes.Contains(text, []byte(`"traceparent"`)) {
 		_ = json.Unmarshal(text, &message) // the handler reports a malformed message
 	}
-	return traceparent.Parse(message.Params.Meta.Traceparent)
+	return lifecycle.ParseTraceParent(message.Params.Meta.Traceparent)
 }

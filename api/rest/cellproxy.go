@@ -16,9 +16,8 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/celllink"
-	"github.com/hivellm/nexus/api/internal/share"
-	"github.com/hivellm/nexus/api/rest/internal/connections"
+	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -73,7 +72,7 @@ func (s *Server) serveCells(w http.ResponseWriter, r *http.Request) {
 
 // byGateway reports whether HiveHub's gateway has sent a request, to this cell or to the one that forwards it.
 func (s *Server) byGateway(r *http.Request) bool {
-	if celllink.CellOf(r.Context()) != 0 {
+	if cells.CellOf(r.Context()) != 0 {
 		return r.Header.Get(headerGateway) != ""
 	}
 	return s.config.Gateway.sent(r)
@@ -128,7 +127,7 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 		return moved, err
 	}
 	defer release()
-	conn := connections.Of(out.Context())
+	conn := trackedConnOf(out.Context())
 	if conn.UsedBy(to.Tenant, time.Now()); !conn.Keep() {
 		return moved, errConnectionClosed
 	}
@@ -173,12 +172,12 @@ func (p *proxied) route() *route {
 }
 
 // proxiedTo returns what counts the requests that are being forwarded to a cell.
-func (s *Server) proxiedTo(cell tenancy.CellID) *share.Pool {
+func (s *Server) proxiedTo(cell tenancy.CellID) *socket.FairShare {
 	pool, ok := s.proxying.Load(cell)
 	if !ok {
-		pool, _ = s.proxying.LoadOrStore(cell, share.NewPool(maxProxied, maxProxied*3/4, 1))
+		pool, _ = s.proxying.LoadOrStore(cell, socket.NewFairShare(maxProxied, maxProxied*3/4, 1))
 	}
-	return pool.(*share.Pool)
+	return pool.(*socket.FairShare)
 }
 
 func (p *proxied) request(to tenancy.Location) (*http.Request, error) {
@@ -192,7 +191,7 @@ func (p *proxied) request(to tenancy.Location) (*http.Request, error) {
 	}
 	_ = errors.Join(p.control.SetReadDeadline(time.Time{}), p.control.SetWriteDeadline(time.Time{})) // the owner limits the request's time
 	target := *in.URL
-	target.Scheme, target.Host = "http", celllink.Host(to.Cell)
+	target.Scheme, target.Host = "http", cells.Host(to.Cell)
 	out := (&http.Request{Method: in.Method, URL: &target, Host: in.Host, Header: p.header.Clone()}).WithContext(in.Context())
 	out.Header.Set(headerSentTo, formatLocation(to))
 	out.Header.Set("User-Agent", in.UserAgent()) // an empty one keeps Go from sending its own

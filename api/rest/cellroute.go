@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
@@ -29,7 +28,7 @@ func (s *Server) routeCaller(c echo.Context, credential string, byGateway bool) 
 	if users := r.Header[hivehub.HeaderUserID]; byGateway && len(users) == 1 {
 		request.Name.User, request.Vouched = users[0], true
 	}
-	if celllink.CellOf(r.Context()) != 0 {
+	if cells.CellOf(r.Context()) != 0 {
 		if request.Sent = parseLocation(r.Header.Get(headerSentTo)); request.Sent.Tenant.IsZero() {
 			return cells.Pass{}, nil
 		}
@@ -56,7 +55,7 @@ func (s *Server) routeOperator(r route, c *call) (pass cells.Pass, err error) {
 	var name cells.Name
 	var to tenancy.Location
 	switch wanted := c.request.Header.Get(types.HeaderCell); {
-	case celllink.CellOf(c.context) != 0:
+	case cells.CellOf(c.context) != 0:
 	case wanted != "" && !r.places:
 		to.Cell, err = s.cells.OtherCell(wanted)
 	case r.places, r.subjectOf() != nil && s.cells.Active():

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/messagesize"
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/rest/body"
@@ -64,7 +64,7 @@ func mayResend(header http.Header) bool {
 }
 
 // queryBody parses the body of a request that runs a query.
-func (c *call) queryBody(limit messagesize.Limit) (body.Cypher, loadcsv.Uploads, error) {
+func (c *call) queryBody(limit admission.SizeLimit) (body.Cypher, loadcsv.Uploads, error) {
 	if boundary := formBoundary(c.request); boundary != "" {
 		return c.queryForm(boundary, limit)
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/messagesize"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/rest/body"
 )
@@ -32,7 +32,7 @@ func formBoundary(r *http.Request) string {
 }
 
 // queryForm parses the first part of a form. The service reads the files once it has admitted the query.
-func (c *call) queryForm(boundary string, limit messagesize.Limit) (body.Cypher, loadcsv.Uploads, error) {
+func (c *call) queryForm(boundary string, limit admission.SizeLimit) (body.Cypher, loadcsv.Uploads, error) {
 	if c.request.Header.Get(echo.HeaderContentEncoding) != "" {
 		return body.Cypher{}, nil, body.ErrEncoding
 	}

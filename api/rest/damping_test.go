@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -15,19 +15,19 @@ import (
 func TestDamping_NeverDelaysAValidKey(t *testing.T) {
 	cluster, server := newServer(t)
 	w := newWorld(t, cluster, server)
-	failures := damping.New()
+	failures := socket.NewDamping()
 	server.SetDamping(failures)
 	guess := withSecret(t, w.keyA)
 	failures.Failed(time.Now().Add(time.Hour), "", guess) // as many failures as take an hour to be forgotten
 	began := time.Now()
 	w.refused(w.do("GET", "/health", guess, ""), 401, "INVALID_TOKEN")
-	if took := time.Since(began); took < damping.ResponseDelay {
-		t.Errorf("a guess is answered after %s, want at least %s", took, damping.ResponseDelay)
+	if took := time.Since(began); took < socket.ResponseDelay {
+		t.Errorf("a guess is answered after %s, want at least %s", took, socket.ResponseDelay)
 	}
 	apitest.WaitFor(t, "an answer to the valid key without the delay", func() bool {
 		began := time.Now()
 		w.want(w.do("GET", "/health", w.keyA, ""), 200)
-		return time.Since(began) < damping.ResponseDelay
+		return time.Since(began) < socket.ResponseDelay
 	})
 }
 

@@ -5,9 +5,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/damping"
-	"github.com/hivellm/nexus/api/internal/share"
 	"github.com/hivellm/nexus/api/rest/openapi"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -27,9 +26,9 @@ func (r route) Function() tenancy.Function { return r.function }
 func (r route) Doc() openapi.Operation     { return r.doc }
 func (r route) HasHandler() bool           { return r.handle != nil }
 
-func (s *Server) Echo() *echo.Echo              { return s.echo }
-func (s *Server) InFlight() chan struct{}       { return s.inFlight }
-func (s *Server) TenantsInFlight() *share.Pool  { return s.tenantsInFlight }
-func (s *Server) Listener() net.Listener        { return s.listener }
-func (s *Server) SetDamping(d *damping.Damping) { s.damping = d }
-func (s *Server) SetOpen(open Open)             { s.config.Open = open }
+func (s *Server) Echo() *echo.Echo                   { return s.echo }
+func (s *Server) InFlight() chan struct{}            { return s.inFlight }
+func (s *Server) TenantsInFlight() *socket.FairShare { return s.tenantsInFlight }
+func (s *Server) Listener() net.Listener             { return s.listener }
+func (s *Server) SetDamping(d *socket.Damping)       { s.damping = d }
+func (s *Server) SetOpen(open Open)                  { s.config.Open = open }

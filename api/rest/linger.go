@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/labstack/echo/v4"
-
-	"github.com/hivellm/nexus/api/rest/internal/connections"
 )
 
 // If the server closes the connection while a client is still sending its body, the client sees a broken connection
@@ -37,7 +35,7 @@ func (s *Server) linger(c echo.Context, write func() error) error {
 		err = errors.Join(control.Flush(), control.SetReadDeadline(time.Now().Add(lingerTime)))
 	}
 	if r.ProtoMajor == 1 { // otherwise it may have other requests
-		connections.Of(r.Context()).Answered()
+		trackedConnOf(r.Context()).Answered()
 	}
 	if err == nil {
 		_, err = io.Copy(io.Discard, io.LimitReader(r.Body, max(smallBody, lingerBodies*s.bodyLimit(c).Bytes)))

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hivellm/nexus/api/internal/top"
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/api/types"
@@ -55,7 +55,7 @@ func parameterDescriptions() map[string]string {
 		"rankTenants limit":         "The number of tenants on a page: 100 by default, and at most 10 000.",
 		"rankTenants search":        "Keeps the tenants whose name contains this, or whose id, plan or status it is, in any letter case.",
 		"rankQueries limit":         "The most shapes to list.",
-		"getTenantMetrics limit":    fmt.Sprintf("The number of tenants: %d by default, and at most %d.", top.DefaultBusiest, top.MaxBusiest),
+		"getTenantMetrics limit":    fmt.Sprintf("The number of tenants: %d by default, and at most %d.", health.DefaultBusiest, health.MaxBusiest),
 		"listAuditRecords limit":    auditLimitDescription,
 		"listAllAuditRecords limit": auditLimitDescription,
 		"revokeKey force":           "`true` also revokes the last key that can create others.",

@@ -10,8 +10,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/celllink"
-	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
@@ -37,7 +36,7 @@ func (s *Server) refusalOf(c echo.Context, err error) *apierror.Error {
 		return apierror.New(apierror.PayloadTooLarge, "%s", reading.Error())
 	case errors.As(err, &fault):
 		return apierror.New(apierror.BadRequest, "%s", fault.Detail)
-	case errors.Is(err, running.ErrMemory), errors.Is(err, stopping.Err):
+	case errors.Is(err, running.ErrMemory), errors.Is(err, running.ErrStopping):
 		return s.service.Explain(err)
 	case errors.As(err, &broken):
 		return apierror.New(apierror.BadRequest, "%s", broken.Error())
@@ -112,7 +111,7 @@ func (s *Server) refuse(c echo.Context, err error) {
 	if p.RetryAfterSeconds > 0 {
 		header.Set("Retry-After", strconv.Itoa(p.RetryAfterSeconds))
 	}
-	if p.Status == http.StatusServiceUnavailable && celllink.CellOf(c.Request().Context()) != 0 {
+	if p.Status == http.StatusServiceUnavailable && cells.CellOf(c.Request().Context()) != 0 {
 		header.Set("Connection", "close") // the other cell's next request then tries another node
 	}
 	if challenge := s.challenge(c, refused); challenge != "" {

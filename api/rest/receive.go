@@ -7,7 +7,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/internal/messagesize"
+	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -66,7 +66,7 @@ func (c *call) release() {
 }
 
 // bodyLimit returns the limit for the body of a request. It looks the tenant's plan up only if the body may need it.
-func (s *Server) bodyLimit(c echo.Context) messagesize.Limit {
+func (s *Server) bodyLimit(c echo.Context) admission.SizeLimit {
 	var tenant tenancy.ID
 	if length := c.Request().ContentLength; length < 0 || length > s.maxBodyBytes {
 		tenant = lifecycleOf(c).Principal.Tenant()

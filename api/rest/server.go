@@ -18,11 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/damping"
-	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/share"
-	"github.com/hivellm/nexus/api/rest/internal/connections"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/tenancy"
@@ -61,7 +57,7 @@ type Config struct {
 	// Gateway recognizes HiveHub's gateway; nil for none, and then its headers have no effect.
 	Gateway *Gateway
 	// Damping is shared with other frontends; nil = one of its own.
-	Damping *damping.Damping
+	Damping *socket.Damping
 	Logger  *slog.Logger
 }
 
@@ -104,13 +100,13 @@ type Server struct {
 	version           string
 	maxBodyBytes      int64
 	registry          *prometheus.Registry
-	connections       connections.Table
+	connections       connectionTable
 	operatorsInFlight slots
 	unverified        slots
 	inFlight          slots // of tenants
 	waiting           waitingRequests
-	tenantsInFlight   *share.Pool      // divides those among the tenants
-	damping           *damping.Damping // nil in tests that send many invalid keys
+	tenantsInFlight   *socket.FairShare // divides those among the tenants
+	damping           *socket.Damping   // nil in tests that send many invalid keys
 	echo              *echo.Echo
 	http              *http.Server
 	listener          net.Listener
@@ -118,7 +114,7 @@ type Server struct {
 	fromCells         *http.Server
 	toCells           *http.Transport
 	rateHeaders       rateHeaders
-	proxying          sync.Map                        // by tenancy.CellID, a *share.Pool of the requests forwarded there
+	proxying          sync.Map                        // by tenancy.CellID, a *socket.FairShare of the requests forwarded there
 	certificate       atomic.Pointer[tls.Certificate] // nil without TLS
 }
 
@@ -138,11 +134,11 @@ func New(c Config) (*Server, error) {
 	}
 	s := &Server{config: c, routes: routes, service: c.Service, logger: c.Logger, maxBodyBytes: c.MaxBodyBytes, damping: c.Damping}
 	s.inFlight, s.operatorsInFlight, s.unverified = make(slots, maxInFlight), make(slots, maxOperatorsInFlight), make(slots, maxUnverified)
-	s.tenantsInFlight = share.NewPool(maxInFlight, maxInFlight*3/4, 1)
+	s.tenantsInFlight = socket.NewFairShare(maxInFlight, maxInFlight*3/4, 1)
 	s.waiting.byTenant = map[tenancy.ID]int{}
 	s.waiting.most.Store(maxWaiting)
 	if s.damping == nil {
-		s.damping = damping.New()
+		s.damping = socket.NewDamping()
 	}
 	s.nodeID, s.nodeName, s.version = c.Service.Self()
 	s.registry = newRegistry(c.Service)
@@ -150,7 +146,7 @@ func New(c Config) (*Server, error) {
 	s.echo = s.router()
 	s.http, s.fromCells = s.newHTTPServer(s.Handler()), s.newHTTPServer(http.HandlerFunc(s.serveCells))
 	s.http.ConnContext, s.http.ConnState = s.accepted, s.connections.Observe
-	s.cells, s.toCells, s.fromCells.ConnContext = c.Service.Router(), c.Service.CellLink().Transport(celllink.HTTP), celllink.WithCell
+	s.cells, s.toCells, s.fromCells.ConnContext = c.Service.Router(), c.Service.CellLink().Transport(cells.HTTP), cells.WithCell
 	return s, nil
 }
 
@@ -219,7 +215,7 @@ func (s *Server) Address() string {
 // ServeCells begins to serve the requests that other cells forward, until Shutdown or the end of the listener that it returns.
 // Serve calls it.
 func (s *Server) ServeCells() net.Listener {
-	listener := s.service.CellLink().Listener(celllink.HTTP)
+	listener := s.service.CellLink().Listener(cells.HTTP)
 	go func() { _ = s.fromCells.Serve(listener) }() // it has no other errors
 	return listener
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/running"
 )
 
 // beginResponse precedes the status of a tenant's response. A stop could then only cut it off, so it goes on until the connections are
@@ -19,8 +19,8 @@ func (c *call) beginResponse() {
 
 // blameStop replaces the error of a read that was cancelled by a stop with the one that clients retry.
 func (c *call) blameStop(err error) error {
-	if c.request.Method == http.MethodGet && errors.Is(err, context.Canceled) && context.Cause(c.context) == stopping.Err {
-		return stopping.Err
+	if c.request.Method == http.MethodGet && errors.Is(err, context.Canceled) && context.Cause(c.context) == running.ErrStopping {
+		return running.ErrStopping
 	}
 	return err
 }

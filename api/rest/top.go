@@ -7,12 +7,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/top"
+	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/types"
 )
 
 // topHandlers serves the rankings of tenants.
-type topHandlers struct{ view *top.View }
+type topHandlers struct{ view *health.Top }
 
 func (topHandlers) From(s *Server) topHandlers { return topHandlers{s.service.Top()} }
 
@@ -51,10 +51,10 @@ func (h topHandlers) metrics(c *call) error {
 	switch {
 	case err != nil:
 		return err
-	case count > top.MaxBusiest:
-		return apierror.New(apierror.BadRequest, `"limit" must be an integer from 1 to %d`, top.MaxBusiest)
+	case count > health.MaxBusiest:
+		return apierror.New(apierror.BadRequest, `"limit" must be an integer from 1 to %d`, health.MaxBusiest)
 	case count == 0:
-		count = top.DefaultBusiest
+		count = health.DefaultBusiest
 	}
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(uncheckedCollector{h.view.Busiest(count)})

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -25,7 +24,7 @@ type Config struct {
 	MaxMessageBytes int64
 	// OpenKey is the key of clients on this machine that bring none; zero = every client needs one.
 	OpenKey tenancy.Secret
-	Damping *damping.Damping
+	Damping *socket.Damping
 	Logger  *slog.Logger
 	Limits  socket.Limits
 }

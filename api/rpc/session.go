@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/internal/sleep"
-	"github.com/hivellm/nexus/api/internal/stopping"
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -124,7 +124,7 @@ func (s *session) startEarly() {
 func (s *session) start(c *call) {
 	c.database, c.credential = s.database, s.credential
 	if s.stopping.Load() {
-		c.refuse(stopping.Err)
+		c.refuse(running.ErrStopping)
 		return
 	}
 	if c.routed = c.verb.needsKey() && c.err == nil && !s.tenant.IsZero() && c.service.Router().Active(); c.verb.needsKey() && !c.routed {
@@ -140,7 +140,7 @@ func (s *session) start(c *call) {
 	s.busy()
 	defer s.done()
 	if s.stopping.Load() { // the stop may have found the connection idle, and closed it
-		c.refuse(stopping.Err)
+		c.refuse(running.ErrStopping)
 		return
 	}
 	if c.verb.changesSession {
@@ -169,7 +169,7 @@ func (s *session) withoutReading(wait func()) {
 	ctx, stop := context.WithCancel(s.context)
 	defer stop()
 	go func() {
-		for sleep.For(ctx, lookEvery) {
+		for leader.Sleep(ctx, lookEvery) {
 			if s.conn.ClientGone() {
 				s.cancel()
 			}

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/hivellm/nexus/api/internal/recent"
 )
 
 const (
@@ -32,8 +30,8 @@ const (
 // they run and how far these overrun their slices.
 type scheduler struct {
 	processors int
-	recent     *recent.Recorder // receives the time that evaluations have run; may be nil
-	busy       atomic.Bool      // at least one time slice is held
+	recent     *Recent     // receives the time that evaluations have run; may be nil
+	busy       atomic.Bool // at least one time slice is held
 
 	mu           sync.Mutex // guards the fields below and each tenant's share
 	holders      []holder

@@ -8,9 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/batched"
 	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -44,7 +42,7 @@ const recheckInterval = 100 * time.Millisecond
 type Table struct {
 	config    Config
 	scheduler scheduler
-	batched   batched.Writes
+	batched   BatchedWrites
 	bill      func(tenancy.ID, time.Duration) // may be nil
 	explain   func(error) error
 
@@ -66,7 +64,7 @@ type Table struct {
 }
 
 // Batched returns the requests of this node that commit more than once.
-func (t *Table) Batched() *batched.Writes { return &t.batched }
+func (t *Table) Batched() *BatchedWrites { return &t.batched }
 
 // counts are the cumulative counters behind Figures.
 type counts struct{ killed, revoked, refused, queued, overMemory atomic.Uint64 }
@@ -105,7 +103,7 @@ func NewTable(c Config) *Table {
 func (t *Table) MemoryLimit() int64 { return t.config.MemoryBytes }
 
 // CountProcessorTime makes the table report the time that each tenant's work runs. Call it before the first query.
-func (t *Table) CountProcessorTime(recorder *recent.Recorder) { t.scheduler.recent = recorder }
+func (t *Table) CountProcessorTime(recorder *Recent) { t.scheduler.recent = recorder }
 
 // BillTo makes the table bill the processor time of loads, and that of queries which nobody has taken with Query.TakeTime. Call it before
 // the first query.

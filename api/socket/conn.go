@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/raft/tcp"
 )
 
@@ -55,7 +54,7 @@ func (c *Conn) Local() bool {
 }
 
 // Damp delays the answer to a refused credential if there were too many invalid ones.
-func (c *Conn) Damp(d *damping.Damping, credential string, refused error) {
+func (c *Conn) Damp(d *Damping, credential string, refused error) {
 	if apierror.CodeOf(refused) == apierror.InvalidToken && d.Failed(time.Now(), c.host, credential) {
 		d.Delay(c.Context())
 	}

@@ -8,8 +8,6 @@ import (
 	"net"
 	"sync"
 	"time"
-
-	"github.com/hivellm/nexus/api/internal/share"
 )
 
 // Server gives each connection of a listener to a handler, in a goroutine of its own.
@@ -22,7 +20,7 @@ type Server struct {
 	handlers sync.WaitGroup
 
 	limits              Limits
-	connections, memory *share.Pool
+	connections, memory *FairShare
 
 	mu        sync.Mutex // guards all below
 	stopping  bool
@@ -42,7 +40,7 @@ func NewWithLimits(listener net.Listener, logger *slog.Logger, limits Limits, ha
 	connections := int64(limits.Connections)
 	return &Server{
 		listener: listener, handle: handle, logger: logger, context: ctx, cancel: cancel, limits: limits,
-		connections: share.NewPool(connections, connections/4, 1), memory: share.NewPool(limits.KeptBytes, limits.KeptBytes/2, guaranteedBytes),
+		connections: NewFairShare(connections, connections/4, 1), memory: NewFairShare(limits.KeptBytes, limits.KeptBytes/2, guaranteedBytes),
 		open: map[*Conn]func(){}, strangers: strangers{byHost: map[string]int{}},
 	}
 }

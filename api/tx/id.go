@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/seal"
+	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -21,7 +21,7 @@ const (
 	maxNodeID  = 100 // so that the text fits an idempotency key (fsm.MaxIdempotencyKey)
 )
 
-var idFormat = seal.Format{Prefix: idPrefix, Purpose: "nexus transaction v1", MinPayload: idFixed + 1, MaxToken: command.MaxIdempotencyKey}
+var idFormat = bookmark.SealFormat{Prefix: idPrefix, Purpose: "nexus transaction v1", MinPayload: idFixed + 1, MaxToken: command.MaxIdempotencyKey}
 
 // ErrUnknown means that a string is not the id of a transaction of this tenant on this cluster.
 var ErrUnknown = apierror.Sentinel(apierror.NotFound, "there is no such transaction")
@@ -72,7 +72,7 @@ func (id ID) IdempotencyKey(arrivedMs int64) *command.IdempotencyKey {
 }
 
 // Sealer creates and decodes the transaction ids of one cluster. It is safe for concurrent use.
-type Sealer struct{ key *seal.Key }
+type Sealer struct{ key *bookmark.SealKey }
 
 // NewSealer derives the cluster's key for transaction ids.
 func NewSealer(clusterSecret []byte, clusterID string) (*Sealer, error) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/copypiece"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
@@ -155,7 +154,7 @@ func (a *Admin) importPlace(ctx context.Context, tenant tenancy.ID, name string)
 func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error {
 	has := on.Meta().Digest
 	switch {
-	case copypiece.Applied(on, piece.Before, piece.After, piece.Changes):
+	case lane.HasCopyPiece(on, piece.Before, piece.After, piece.Changes):
 		return nil
 	case has != piece.Before && has == (graph.Digest{}):
 		return apierror.New(apierror.Conflict, "The database is empty: start the import with its first chunk")

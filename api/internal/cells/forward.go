@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -36,7 +35,7 @@ func (r *Router) RouteTo(ctx context.Context, to tenancy.Location, request Reque
 	for range maxRedirects {
 		r.forwarded.Add(1)
 		moved, err := forward(to)
-		if errors.Is(err, celllink.ErrUnreachable) {
+		if errors.Is(err, ErrUnreachable) {
 			moved, err = r.afterUnreachable(ctx, to, err)
 		}
 		if err != nil || moved.Cell == 0 {
@@ -71,7 +70,7 @@ func (r *Router) afterUnreachable(ctx context.Context, tried tenancy.Location, c
 // Lost returns the error for a request whose answer from another cell did not arrive.
 func (r *Router) Lost(to tenancy.Location, mayWrite bool, cause error) error {
 	switch {
-	case errors.Is(cause, celllink.ErrUnreachable):
+	case errors.Is(cause, ErrUnreachable):
 		return cause
 	case mayWrite:
 		return apierror.New(apierror.UnknownOutcome, "The connection to cell %s was lost: the request may have had its effect", r.nameOf(to.Cell)).Because(cause)

@@ -14,7 +14,7 @@ import (
 )
 
 // A tenant's past goes with it, except for its audit records: those are links of a node's chain, and are read where they are.
-// When that cell is removed, they go to the home (api/internal/handover).
+// When that cell is removed, they go to the home (api/internal/cells).
 
 var (
 	addHistory   = method[packed[*command.AddArrivingHistory], struct{}]{name: "history"}

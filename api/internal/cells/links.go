@@ -9,7 +9,6 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -41,7 +40,7 @@ type handler struct {
 // links makes and serves calls between cells.
 type links struct {
 	*Config
-	link     *celllink.Link
+	link     *Link
 	handlers map[string]handler // complete before the link serves
 }
 
@@ -58,7 +57,7 @@ type relayed struct {
 	Body   []byte
 }
 
-func newLinks(c *Config, link *celllink.Link) *links {
+func newLinks(c *Config, link *Link) *links {
 	l := &links{Config: c, link: link, handlers: map[string]handler{}}
 	c.Node.HandleCall(methodRelay, tenancy.FunctionPeerForward, l.serveRelayed)
 	return l
@@ -135,7 +134,7 @@ func errUnknownCall(name string) error {
 	return apierror.New(apierror.NotFound, "This cell's release does not know the call %q: upgrade it", name)
 }
 
-// serveCell implements celllink.Handler.
+// serveCell implements LinkHandler.
 func (l *links) serveCell(ctx context.Context, from tenancy.CellID, name string, request []byte) []byte {
 	h, known := l.handlers[name]
 	if !known {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/copypiece"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
@@ -165,7 +164,7 @@ func (p *piece) replay(on *graph.Graph, draft *graph.Draft) error {
 
 func (p *piece) applied(on *graph.Graph) bool {
 	if p.Stream == nil {
-		return copypiece.Applied(on, p.Before, p.After, p.Changes...)
+		return lane.HasCopyPiece(on, p.Before, p.After, p.Changes...)
 	}
 	has := on.Meta().Capture.End
 	return has == *p.Stream || has.Number > p.Stream.Number

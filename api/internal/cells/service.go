@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/celllink"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/internal/plans"
 	"github.com/hivellm/nexus/api/lane"
@@ -65,7 +64,7 @@ func (c *Config) nameOf(id tenancy.CellID) string {
 	if cell, known := c.cells().Cell(id); known {
 		return cell.Name
 	}
-	return celllink.Host(id)
+	return Host(id)
 }
 
 // propose proposes a command on the leader, and waits for its outcome.
@@ -88,7 +87,7 @@ type Service struct {
 	Placer   *Placer
 	Admin    *Admin
 	Importer *Importer
-	Link     *celllink.Link
+	Link     *Link
 
 	home     *home
 	member   *member
@@ -100,7 +99,7 @@ type Service struct {
 func New(config Config) *Service {
 	c := &config
 	c.jobs = newJobs()
-	link := celllink.New(c.Node, c.cells)
+	link := NewLink(c.Node, c.cells)
 	calls := newLinks(c, link)
 	s := &Service{Link: link, home: newHome(c, calls), member: newMember(c, calls)}
 	exchangePlans.serve(calls, c.servePlans)

@@ -10,7 +10,6 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/internal/recent"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm"
@@ -37,7 +36,7 @@ type Config struct {
 	Machine *fsm.Machine
 	Gate    *admission.Gate
 	// Recent learns of the waiting requests, so that their tenants' data expires as promptly as that of others in use.
-	Recent *recent.Recorder
+	Recent *running.Recent
 	// Leaving reports whether this node is stopping or being drained.
 	Leaving func() bool
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
@@ -69,7 +68,7 @@ func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order cop
 	defer release()
 	if order.Replaces != nil {
 		defer c.Lanes.Replacing(fsm.Place{Tenant: p.Tenant(), Database: *order.Replaces})()
-		if !sleep.For(ctx, closeTime) { // only now, when every node lists it
+		if !leader.Sleep(ctx, closeTime) { // only now, when every node lists it
 			return Outcome{}, 0, context.Cause(ctx)
 		}
 	}

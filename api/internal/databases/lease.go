@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -67,7 +67,7 @@ func (a *Admin) await(ctx context.Context, p tenancy.Principal, order copyOrder)
 	ctx, cancel := context.WithCancelCause(ctx)
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
-		for own := newLease(order.Call); sleep.For(ctx, renewEvery); {
+		for own := newLease(order.Call); leader.Sleep(ctx, renewEvery); {
 			asking, done := context.WithTimeout(ctx, leaseTime/2)
 			runs, _ := a.awaited.Do(asking, p, order.Call) // a failure renews nothing
 			done()
@@ -98,7 +98,7 @@ type pulse struct {
 
 // Watch notices when this node hangs, until ctx ends.
 func (a *Admin) Watch(ctx context.Context) {
-	for a.pulse.tick(); sleep.For(ctx, renewEvery); {
+	for a.pulse.tick(); leader.Sleep(ctx, renewEvery); {
 		a.pulse.tick()
 	}
 }

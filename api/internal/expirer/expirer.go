@@ -9,7 +9,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
@@ -68,16 +67,16 @@ func (e *Expirer) Lead(ctx context.Context, term uint64) {
 	l := &leading{Expirer: e, term: term, turns: newTurns(), active: map[fsm.Place]bool{}}
 	defer l.owned.Wait()
 	l.owned.Go(func() {
-		for sleep.For(ctx, lookEvery) {
+		for leader.Sleep(ctx, lookEvery) {
 			l.serveUsed(ctx)
 		}
 	})
 	l.owned.Go(func() {
-		for loaded := make(map[fsm.Place]time.Time); sleep.For(ctx, lookEvery); {
+		for loaded := make(map[fsm.Place]time.Time); leader.Sleep(ctx, lookEvery); {
 			l.serveIdle(ctx, loaded)
 		}
 	})
-	for sleep.For(ctx, lookEvery) {
+	for leader.Sleep(ctx, lookEvery) {
 		for _, d := range l.due() {
 			if l.resident(d.Place) {
 				l.start(ctx, d.Place)

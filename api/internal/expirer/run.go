@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/internal/sleep"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/running"
@@ -80,7 +79,7 @@ func (l *leading) run(ctx context.Context, at fsm.Place) {
 		meta, _ := l.config.Machine.Meta(at.Tenant, at.Database) // a database that is gone has nothing due
 		if more = next.advance(deleted, err) && meta.Expiry.DueMs != 0 && meta.Expiry.DueMs <= next.cutoffMs; more && !locked {
 			turn.extend(maxPause)
-			sleep.For(ctx, min(pauseFactor*took, maxPause))
+			leader.Sleep(ctx, min(pauseFactor*took, maxPause))
 		}
 		turn.release()
 		if err != nil && ctx.Err() == nil && !locked && !errors.Is(err, leader.ErrNotTaken) {

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/hivehub"
 )
 
@@ -66,7 +66,7 @@ func (p *pacer) wait(ctx context.Context, c class) error {
 
 // run releases calls until ctx ends. It begins with a pause, since the previous leader may just have made a call.
 func (p *pacer) run(ctx context.Context) {
-	for sleep.For(ctx, p.interval) {
+	for leader.Sleep(ctx, p.interval) {
 		for !p.release() {
 			select {
 			case <-p.wake:

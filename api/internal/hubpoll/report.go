@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/hivehub"
 )
 
@@ -119,6 +119,6 @@ func (t *term) logReport(userID string, reported hivehub.Reported) *outcome {
 
 // recordReport returns when the change is in the log, or the term has ended.
 func (t *term) recordReport(ctx context.Context, userID string, reported hivehub.Reported) {
-	for t.logReport(userID, reported).wait(ctx) != nil && sleep.For(ctx, t.recordEvery()) {
+	for t.logReport(userID, reported).wait(ctx) != nil && leader.Sleep(ctx, t.recordEvery()) {
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -100,7 +100,7 @@ func (t *term) reportRound(ctx context.Context, last map[string]*dueUser) map[st
 	t.acknowledge(ctx, acks)
 	if len(calls) == 0 {
 		t.setFaults(func(f *Faults) { f.Reports = hivehub.ReportFaults{} })
-	} else if sleep.For(ctx, t.Client.Timeout()) {
+	} else if leader.Sleep(ctx, t.Client.Timeout()) {
 		slices.SortStableFunc(calls, func(a, b *dueUser) int { return cmp.Compare(b.rounds, a.rounds) }) // an overdue report stops the rest
 		t.reportAll(ctx, calls)
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -153,7 +153,7 @@ func (t *term) findIdleUsers(ctx context.Context, idle chan<- string) {
 // a hub. It looks only after the number of tenants has changed, and until it finds none. It reads them one by one and last of
 // all, so that a user with a request waits for none of them.
 func (t *term) findUnreadUsers(ctx context.Context) {
-	for settledAt := -1; sleep.For(ctx, unreadEvery); {
+	for settledAt := -1; leader.Sleep(ctx, unreadEvery); {
 		registry := t.Machine.Registry()
 		if registry.TenantCount() == settledAt {
 			continue
@@ -317,7 +317,7 @@ func (t *term) recordUser(row hivehub.UserRow, database *hivehub.Database, asked
 
 // beginMonths begins the next month of the users whose month has ended. It needs no hub.
 func (t *term) beginMonths(ctx context.Context) {
-	for sleep.For(ctx, time.Second) {
+	for leader.Sleep(ctx, time.Second) {
 		for after := ""; ; {
 			now := time.Now()
 			if cluster := t.Machine.Time(); cluster.Trusted {

@@ -8,9 +8,8 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/internal/recent"
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -38,19 +37,19 @@ type Pipeline struct {
 	group    *members.Group
 	log      AuditLog
 	metrics  *metrics
-	recent   *recent.Recorder
+	recent   *running.Recent
 	refusals refusals
-	stop     *stopping.Stages
+	stop     *running.StopStages
 	tracer   trace.Tracer // nil if the node exports no spans
 }
 
 // New returns a node's pipeline. tracer may be nil.
-func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *recent.Recorder, tracer trace.Tracer) *Pipeline {
-	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder, stop: stopping.New(), tracer: tracer}
+func New(gate *admission.Gate, group *members.Group, log AuditLog, recorder *running.Recent, tracer trace.Tracer) *Pipeline {
+	return &Pipeline{gate: gate, group: group, log: log, metrics: newMetrics(), recent: recorder, stop: running.NewStopStages(), tracer: tracer}
 }
 
 // Stopping returns the progress of the node's stop.
-func (p *Pipeline) Stopping() *stopping.Stages { return p.stop }
+func (p *Pipeline) Stopping() *running.StopStages { return p.stop }
 
 // Begin returns a request that has arrived now. id names it in the audit log.
 func (p *Pipeline) Begin(frontend Frontend, id string) Request {

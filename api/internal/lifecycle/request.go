@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/internal/traceparent"
 	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
@@ -23,7 +22,7 @@ type Request struct {
 	ID      string
 	Started time.Time
 	// Parent is the client's W3C traceparent.
-	Parent traceparent.Parent
+	Parent TraceParent
 	// Principal is zero without a valid key.
 	Principal tenancy.Principal
 	// Permission is what the request needs; zero if it names no route or verb that needs one. tenancy.FunctionByPlan stands

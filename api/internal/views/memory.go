@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -88,7 +88,7 @@ func (c *Cache) startSweeping() {
 	}
 	c.sweeping = true
 	c.owned.Go(func() {
-		for sleep.For(c.alive, SweepEvery) {
+		for leader.Sleep(c.alive, SweepEvery) {
 			kept := c.sweep()
 			if len(kept) == 0 {
 				return

@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/internal/sleep"
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/wire"
@@ -111,7 +111,7 @@ const cancelLead = 100 * time.Millisecond
 // CancelReplacement terminates the replacements of p's API key whose requests have a CancelID, on whichever node they were sent.
 func (m *Monitor) CancelReplacement(ctx context.Context, p tenancy.Principal, cancelID string) error {
 	ids := m.cancellable(ctx, p, cancelID)
-	if len(ids) == 0 && sleep.For(ctx, cancelLead) {
+	if len(ids) == 0 && leader.Sleep(ctx, cancelLead) {
 		ids = m.cancellable(ctx, p, cancelID)
 	}
 	_, err := m.Terminate(ctx, p, ids)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
@@ -24,7 +23,7 @@ const defaultRanked, maxRanked, maxSent = 100, 1000, 20_000
 // rankedShape is a node's figures of a shape in all tenants.
 type rankedShape struct {
 	ID           string
-	Figures      querystats.Figures
+	Figures      Figures
 	MissingIndex bool
 	// Tenants has numbers, possibly repeated, and ProcessorUs the share of each.
 	Tenants, ProcessorUs []uint64
@@ -39,7 +38,7 @@ func (s *Statistics) localRanking(ctx context.Context, request statisticsRequest
 		return nil, err
 	}
 	sums, lives := map[cypher.Shape]*rankedShape{}, live(s.machine.Registry())
-	s.Visit(time.Now(), func(e *querystats.Entry) {
+	s.Visit(time.Now(), func(e *StatisticsEntry) {
 		if !lives(e.Tenant, e.Database) {
 			return
 		}

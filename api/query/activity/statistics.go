@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
@@ -32,7 +31,7 @@ const sweepEvery = time.Minute
 
 // Statistics counts the queries of this node, and gathers the figures of all nodes. It is safe for concurrent use.
 type Statistics struct {
-	*querystats.Table
+	*StatisticsTable
 	machine *fsm.Machine
 	node    *raft.Node
 	gate    *admission.Gate
@@ -44,7 +43,7 @@ type Statistics struct {
 }
 
 func newStatistics(c Config, key []byte) *Statistics {
-	s := &Statistics{Table: querystats.NewTable(), machine: c.Machine, node: c.Node, gate: c.Gate, key: key}
+	s := &Statistics{StatisticsTable: newStatisticsTable(), machine: c.Machine, node: c.Node, gate: c.Gate, key: key}
 	c.Node.HandleCall(methodShapes, tenancy.FunctionPeerQuery, serving(s.localShapes))
 	c.Node.HandleCall(methodCollect, tenancy.FunctionPeerQuery, serving(s.localSwitch(true)))
 	c.Node.HandleCall(methodStop, tenancy.FunctionPeerQuery, serving(s.localSwitch(false)))
@@ -122,7 +121,7 @@ func gather[Answer any](ctx context.Context, node *raft.Node, method string, req
 // shapeRow is a node's figures of a shape in one database.
 type shapeRow struct {
 	ID, Text, MissingIndex string
-	Figures                querystats.Figures
+	Figures                Figures
 }
 
 func (s *Statistics) localShapes(ctx context.Context, request statisticsRequest) (rows []shapeRow, err error) {
@@ -182,6 +181,6 @@ func (s *Statistics) Shapes(ctx context.Context, p tenancy.Principal, database t
 	return shapes, missing, err
 }
 
-func timingOf(t querystats.Timing) fn.Timing {
+func timingOf(t Timing) fn.Timing {
 	return fn.Timing{Min: time.Duration(t.MinUs) * time.Microsecond, Max: time.Duration(t.MaxUs) * time.Microsecond, Total: time.Duration(t.TotalUs) * time.Microsecond}
 }

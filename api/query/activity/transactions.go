@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/api/wire"
@@ -49,7 +49,7 @@ func (m *Monitor) OfKey(ctx context.Context, p tenancy.Principal) []fn.RunningQu
 	for _, q := range m.askLeader(ctx, p, nil).Shown {
 		list = append(list, fn.RunningQuery{
 			ID: q.ID, Database: q.Database, Text: q.Text, Started: time.Unix(0, q.StartedNs), Elapsed: time.Duration(q.ElapsedNs),
-			Waiting: q.Waiting, MemoryBytes: q.MemoryBytes, Metadata: relay.DecodeMetadata(q.Metadata), Locks: q.Locks,
+			Waiting: q.Waiting, MemoryBytes: q.MemoryBytes, Metadata: forward.DecodeMetadata(q.Metadata), Locks: q.Locks,
 		})
 	}
 	return list
@@ -149,7 +149,7 @@ func (m *Monitor) serveTransactions(ctx context.Context, _ string, encoded []byt
 			ID: q.ID, Database: q.Database, Text: truncate(q.Text, maxListedBytes/len(list)), StartedNs: q.Started.UnixNano(), ElapsedNs: int64(q.Elapsed),
 			Waiting: q.Waiting, MemoryBytes: q.MemoryBytes, Locks: q.Locks,
 		}
-		if metadata := relay.EncodeMetadata(q.Metadata); len(metadata) <= maxListedBytes/len(list) {
+		if metadata := forward.EncodeMetadata(q.Metadata); len(metadata) <= maxListedBytes/len(list) {
 			shown.Metadata = metadata
 		}
 		answer.Shown = append(answer.Shown, shown)

@@ -8,10 +8,10 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/step"
@@ -79,7 +79,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.Req
 		return stats, err
 	}
 	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
-	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: relay.OutcomeWait, Origin: r.Origin}
+	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: forward.OutcomeWait, Origin: r.Origin}
 	job.IDForms = job.IDForms.With(r.Options.IDForm)
 	if w.machine.Registry().ReadCommitted(r.Place().Tenant) {
 		job.Waiter = waiter

@@ -11,7 +11,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
@@ -36,7 +35,7 @@ type Files struct {
 	origin    Origin
 	writes    bool
 	charge    *admission.Charge
-	set       *staging.Set
+	set       *StagedSet
 
 	staging sync.Mutex    // held while a file is staged; guards the two below
 	waited  time.Duration // total time spent staging
@@ -100,7 +99,7 @@ func (f *Files) Receive(ctx context.Context, uploads Uploads) error {
 		scheme, _, _ := strings.Cut(url, ":")
 		f.hasLocal = f.hasLocal || strings.EqualFold(scheme, "file")
 		file := f.stageFrom(ctx, url, func(ctx context.Context, w io.Writer) error {
-			return staging.Copy(ctx, w, content, func(err error) error { return err })
+			return StagedCopy(ctx, w, content, func(err error) error { return err })
 		})
 		if file.err != nil {
 			return file.err
@@ -148,8 +147,8 @@ func (f *Files) stageFrom(ctx context.Context, url string, fill func(context.Con
 	switch {
 	case found:
 		return file
-	case len(url) > staging.MaxURLBytes:
-		return stagedFile{err: staging.Failure(url, fmt.Sprintf("the URL has more than %d bytes", staging.MaxURLBytes), "")}
+	case len(url) > MaxURLBytes:
+		return stagedFile{err: StagingFailure(url, fmt.Sprintf("the URL has more than %d bytes", MaxURLBytes), "")}
 	case len(f.known) >= cypher.MaxFiles: // it changes only while staging is held
 		return stagedFile{err: apierror.New(apierror.QueryLimitExceeded, "A statement can load at most %d files", cypher.MaxFiles)}
 	}

@@ -8,8 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/query/internal/relay"
-	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -34,7 +32,7 @@ func (f *Files) pull(ctx context.Context, url string, w io.Writer) error {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case errors.As(err, new(*forward.Failure)):
-		return relay.RemoteError(err)
+		return forward.RemoteError(err)
 	}
 	return apierror.New(apierror.NotReady, "The statement's files could not be fetched from the node that received them").Because(err)
 }
@@ -78,6 +76,6 @@ func (s *Store) serveFile(ctx context.Context, _ string, stream *peer.ServerStre
 			return nil, failure, err
 		}
 		content := io.NewSectionReader(file.text, 0, file.text.Size())
-		return nil, nil, staging.Copy(ctx, chunkWriter{sink}, content, func(err error) error { return err })
+		return nil, nil, StagedCopy(ctx, chunkWriter{sink}, content, func(err error) error { return err })
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 
 	"github.com/hivellm/nexus/api/input"
-	"github.com/hivellm/nexus/api/query/staging"
 )
 
 // Source implements cypher.Files for one execution of a statement.
@@ -37,7 +36,7 @@ func (s Source) Open(ctx context.Context, url string, writing bool) (io.Reader, 
 	if file.err != nil {
 		return nil, file.err
 	}
-	return decoded{staging.Text(file.text), url}, nil
+	return decoded{StagedText(file.text), url}, nil
 }
 
 // decoded reports a bad byte as a failure of its file.
@@ -50,7 +49,7 @@ type decoded struct {
 func (d decoded) Read(p []byte) (int, error) {
 	n, err := d.text.Read(p)
 	if bad, ok := errors.AsType[*input.Error](err); ok {
-		return n, staging.Failure(d.url, bad.Error(), "")
+		return n, StagingFailure(d.url, bad.Error(), "")
 	}
 	return n, err
 }

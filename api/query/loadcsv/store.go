@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/query/staging"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -14,7 +13,7 @@ import (
 
 // Config holds the dependencies of a Store. All fields but Settings are required.
 type Config struct {
-	Settings  staging.Settings
+	Settings  Settings
 	Node      *raft.Node
 	Gate      *admission.Gate
 	Running   *running.Table
@@ -27,7 +26,7 @@ type Store struct {
 	gate      *admission.Gate
 	running   *running.Table
 	explainer *apierror.Explainer
-	staging   *staging.Store
+	staging   *Staging
 	offered   sync.Map // Origin.Token → *Files, for the statements whose origin is this node
 }
 
@@ -35,7 +34,7 @@ type Store struct {
 func NewStore(c Config) (*Store, error) {
 	s := &Store{node: c.Node, gate: c.Gate, running: c.Running, explainer: c.Explainer}
 	var err error
-	if s.staging, err = staging.NewStore(c.Settings, s.checkDisk); err != nil {
+	if s.staging, err = NewStaging(c.Settings, s.checkDisk); err != nil {
 		return nil, err
 	}
 	c.Node.HandleStream(methodFile, tenancy.FunctionPeerForward, s.serveFile)

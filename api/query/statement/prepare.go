@@ -14,7 +14,6 @@ import (
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/activity"
-	"github.com/hivellm/nexus/api/query/internal/projection"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
@@ -49,7 +48,7 @@ type Preparer struct {
 	files    *loadcsv.Store
 	views    *views.Cache
 	plans    *cypher.Cache
-	catalog  *projection.Catalog
+	catalog  *Projections
 }
 
 // NewPreparer returns a preparer with an empty plan cache.
@@ -57,7 +56,7 @@ func NewPreparer(c Config) *Preparer {
 	return &Preparer{
 		machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, running: c.Running, activity: c.Activity, files: c.Files, views: c.Views,
 		plans: cypher.NewCache(planCacheBytes),
-		catalog: projection.NewCatalog(projection.Config{Term: c.Leader.Term, Running: c.Running, Exists: func(p fsm.Place) bool {
+		catalog: NewProjections(ProjectionConfig{Term: c.Leader.Term, Running: c.Running, Exists: func(p fsm.Place) bool {
 			registry := c.Machine.Registry()
 			return registry.Has(p.Tenant, p.Database) && !registry.Retained(p)
 		}}),
@@ -129,7 +128,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if request.Principal.Restricted() {
 		r.Options.Server = restrictedServer{&r.server}
 	} else if !r.System && (query.UsesProjections() || query.Writes()) { // both run on the leader; a write may call gds in an inner query
-		r.projections = projection.Session{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
+		r.projections = ProjectionSession{Catalog: pr.catalog, Place: r.Place(), Limit: int64(r.Options.Limits.MaxMemoryBytes)}
 		r.Options.Projections = &r.projections
 	}
 	return ctx, r, nil

@@ -9,10 +9,9 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/projection"
+	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -35,8 +34,8 @@ type Run struct {
 	Running *running.Query
 
 	server      serverInfo
-	sample      querystats.Sample
-	projections projection.Session
+	sample      activity.Sample
+	projections ProjectionSession
 	// registry is no newer than the one in which Database was looked up.
 	registry *fsm.Registry
 	limit    *apierror.TimeLimitError // nil if the time is unlimited

@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/internal/changes"
 	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/internal/routing"
+	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
@@ -59,7 +59,7 @@ func (s *serverInfo) Permits(permission string) bool {
 
 // BoltAddresses implements fn.Deployment.
 func (s *serverInfo) BoltAddresses() (all, leader []string) {
-	return routing.BoltAddresses(s.ctx, s.preparer.node, s.preparer.machine)
+	return members.BoltAddresses(s.ctx, s.preparer.node, s.preparer.machine)
 }
 
 // Tenant implements fn.Deployment.

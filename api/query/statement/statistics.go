@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/querystats"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn"
@@ -34,12 +34,12 @@ func (r *Run) Count(summary *Summary, err error) {
 func (r *Run) record() {
 	s, now := &r.sample, time.Now()
 	began, processor, memory := r.Running.Cost()
-	s.Figures.ProcessorNs, s.Figures.MaxMemoryBytes, s.Figures.Compile = uint64(processor), uint64(memory), querystats.TimingOf(r.Query.TakeCompileTime())
-	if r.System || r.Input.IsImportStep() || s.Figures == (querystats.Figures{}) {
+	s.Figures.ProcessorNs, s.Figures.MaxMemoryBytes, s.Figures.Compile = uint64(processor), uint64(memory), activity.TimingOf(r.Query.TakeCompileTime())
+	if r.System || r.Input.IsImportStep() || s.Figures == (activity.Figures{}) {
 		return
 	}
 	if s.Figures.Count > 0 {
-		s.Figures.Execution = querystats.TimingOf(now.Sub(began))
+		s.Figures.Execution = activity.TimingOf(now.Sub(began))
 	}
 	s.Tenant, s.Database, s.Shape = r.Input.Principal.Tenant(), r.Database.Number, r.Query.Shape()
 	r.server.preparer.activity.Statistics().Add(s, now)
@@ -49,9 +49,9 @@ func (r *Run) record() {
 func (pr *Preparer) CountFailure(request Request, place fsm.Place, err error) {
 	query, invalid := pr.Parse(request)
 	if now := time.Now(); invalid == nil && !errors.Is(err, leader.ErrNotTaken) {
-		pr.activity.Statistics().Add(&querystats.Sample{
+		pr.activity.Statistics().Add(&activity.Sample{
 			Tenant: place.Tenant, Database: place.Database, Shape: query.Shape(),
-			Figures: querystats.Figures{Count: 1, Failures: 1, Execution: querystats.TimingOf(now.Sub(request.Since))},
+			Figures: activity.Figures{Count: 1, Failures: 1, Execution: activity.TimingOf(now.Sub(request.Since))},
 		}, now)
 	}
 }

@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/hivellm/nexus/api/internal/traceparent"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/graph/phase"
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
@@ -35,7 +34,7 @@ type client struct {
 func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Principal, sink statement.Sink, load *running.Load) (stepResponse, error) {
 	ctx, onLeader := phase.Enter(ctx, phase.Leader)
 	defer onLeader.End()
-	step.KeyID, step.AuthVersion, step.More.Span = p.KeyID(), p.AuthVersion(), traceparent.Of(ctx)
+	step.KeyID, step.AuthVersion, step.More.Span = p.KeyID(), p.AuthVersion(), lifecycle.TraceParentOf(ctx)
 	request, err := wire.Marshal(&step)
 	if err != nil {
 		return stepResponse{}, fmt.Errorf("encode a transaction step: %w", err)
@@ -44,7 +43,7 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 	var failure *forward.Failure
 	switch {
 	case errors.As(err, &failure):
-		return stepResponse{}, relay.RemoteError(err)
+		return stepResponse{}, forward.RemoteError(err)
 	case errors.Is(err, peer.ErrNotTaken):
 		return stepResponse{}, leader.ErrNotTaken
 	case err != nil:
@@ -59,7 +58,7 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 
 // sendInTerm is send for a step of a transaction that ends with a term. Its response is of no use after that.
 func (c *client) sendInTerm(ctx context.Context, node string, term uint64, step TxHop, p tenancy.Principal, sink statement.Sink, load *running.Load) (stepResponse, error) {
-	sending, release := relay.WhileTermLasts(ctx, c.machine, term, func() bool { return true })
+	sending, release := forward.WhileTermLasts(ctx, c.machine, term, func() bool { return true })
 	defer release()
 	response, err := c.send(sending, node, step, p, sink, load)
 	if err != nil && sending.Err() != nil && ctx.Err() == nil {
@@ -129,7 +128,7 @@ func (c *client) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arri
 		response, err := c.sendCommit(ctx, p, id, arrivedMs, watch)
 		var refused *apierror.Error
 		switch {
-		case err == nil, errors.As(err, &refused) && !(id.Held && relay.IsUnknownOutcome(err)):
+		case err == nil, errors.As(err, &refused) && !(id.Held && forward.IsUnknownOutcome(err)):
 			return response.Commit, err
 		case !errors.Is(err, leader.ErrNotTaken) || c.machine.AppliedTerm() > id.Term:
 			return c.outcomes.awaitCommit(ctx, p, id, watch)
@@ -139,13 +138,13 @@ func (c *client) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arri
 	}
 }
 
-// sendCommit sends one attempt of a commit. It gives up relay.ResponseGrace after watch has learned the outcome.
+// sendCommit sends one attempt of a commit. It gives up forward.ResponseGrace after watch has learned the outcome.
 func (c *client) sendCommit(ctx context.Context, p tenancy.Principal, id tx.ID, arrivedMs int64, watch *fsm.Watch) (stepResponse, error) {
 	ctx, giveUp := context.WithCancel(ctx)
 	var timer sync.WaitGroup
 	defer timer.Wait()
 	defer giveUp()
-	timer.Go(func() { relay.AfterOutcome(ctx, watch, giveUp) })
+	timer.Go(func() { forward.AfterOutcome(ctx, watch, giveUp) })
 	return c.send(ctx, id.Node, TxHop{Step: StepCommit, ID: id.Text, ArrivedMs: arrivedMs}, p, noRows{}, nil)
 }
 
@@ -164,7 +163,7 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	step.More.Stoppable, step.More.Claim = first.stoppable, uint64(first.from.claim)
 	step.More.ReadFrom = first.readFrom
 	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
-	guarded := &relay.GuardedSink{Sink: draining}
+	guarded := &forward.GuardedSink{Sink: draining}
 	response, err := c.sendInTerm(ctx, node, term, step, first.request.Principal, guarded, first.request.Load)
 	var refused *apierror.Error
 	if err != nil && draining.id != "" && !errors.As(err, &refused) {

@@ -16,7 +16,6 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/activity"
-	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
@@ -48,7 +47,7 @@ type Config struct {
 	IDs         *tx.Sealer
 	Running     *running.Table
 	Preparer    *statement.Preparer
-	Consistency *consistency.Resolver
+	Consistency *statement.ConsistencyResolver
 	Activity    *activity.Monitor
 	Files       *loadcsv.Store
 	Views       *views.Cache

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -142,7 +142,7 @@ func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, fir
 		return lane.ErrReplaced
 	}
 	for _, read := range first.reads {
-		parameters, err := relay.DecodeParameters(read.Parameters, first.request.Load)
+		parameters, err := forward.DecodeParameters(read.Parameters, first.request.Load)
 		if err != nil {
 			return err
 		}

@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/consistency"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -122,7 +121,7 @@ type readResult struct {
 func (h *readPhase) record(r *statement.Run, result *readResult) {
 	h.bytes += readBytes(r.Input)
 	h.reads = append(h.reads, Read{
-		Query: r.Input.Query, Parameters: relay.EncodeParameters(r.Input.Parameters), Format: r.Input.Format,
+		Query: r.Input.Query, Parameters: forward.EncodeParameters(r.Input.Parameters), Format: r.Input.Format,
 		AtNs: r.Options.Now.UnixNano(), Rows: result.Rows, Hash: result.Sum(), Cut: result.Truncated, Basis: cmp.Or(result.basis, allRules),
 	})
 }
@@ -165,7 +164,7 @@ func (h *host) beginReading(ctx context.Context, r *statement.Run, idle time.Dur
 	}
 	place := r.Place()
 	pinned, err := h.views.Pin(ctx, r.Input.Principal, r.Database)
-	if consistency.IsLocalFailure(err) && h.leader.Term() == 0 {
+	if statement.IsLocalFailure(err) && h.leader.Term() == 0 {
 		return nil, errMoveToLeader
 	}
 	if err != nil {

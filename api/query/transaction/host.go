@@ -13,7 +13,6 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/activity"
-	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
@@ -33,7 +32,7 @@ type host struct {
 	lanes       *lane.Lanes
 	ids         *tx.Sealer
 	preparer    *statement.Preparer
-	consistency *consistency.Resolver
+	consistency *statement.ConsistencyResolver
 	activity    *activity.Monitor
 	outcomes    *resolver
 	orphans     *orphans

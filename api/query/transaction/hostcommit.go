@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/hivellm/nexus/api/internal/stopping"
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/running"
@@ -109,8 +108,8 @@ func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transac
 		h.txs.Release(transaction)
 		if retry { // an earlier attempt may have begun
 			err = leader.ErrUnknownOutcome
-		} else if context.Cause(ctx) == stopping.Err {
-			err = stopping.Err
+		} else if context.Cause(ctx) == running.ErrStopping {
+			err = running.ErrStopping
 		}
 		return TxCommit{}, err
 	case errors.Is(err, leader.ErrUnknownOutcome) && ctx.Err() != nil:

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/query/internal/consistency"
+	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
@@ -23,7 +23,7 @@ type resolver struct {
 	machine     *fsm.Machine
 	leader      *leader.Leader
 	txs         *tx.Table
-	consistency *consistency.Resolver
+	consistency *statement.ConsistencyResolver
 }
 
 // lookUpCommit returns the outcome of a commit whose transaction is not open on this node (R14).

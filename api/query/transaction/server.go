@@ -7,14 +7,13 @@ import (
 
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/hivellm/nexus/api/internal/traceparent"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/query/internal/relay"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
@@ -46,7 +45,7 @@ func (s *server) serve(ctx context.Context, from string, stream *peer.ServerStre
 		if err := wire.Unmarshal(encoded, &step); err != nil {
 			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed transaction step: %v", err)
 		}
-		ctx, endSpan := traceparent.Resume(ctx, s.tracer, step.More.Span)
+		ctx, endSpan := lifecycle.ResumeTrace(ctx, s.tracer, step.More.Span)
 		defer endSpan()
 		client := origin{node: from, claim: claim(step.More.Claim)}
 		response, err := s.dispatch(ctx, client, step, sink)
@@ -148,14 +147,14 @@ func (s *server) runFirst(ctx context.Context, p tenancy.Principal, from origin,
 // decodeStatement decodes and authorizes the statement of a step. Unless it fails, the caller must close its files.
 func (s *server) decodeStatement(p tenancy.Principal, step TxHop, load *running.Load) (statement.Input, error) {
 	since := time.Now()
-	parameters, err := relay.DecodeParameters(step.Parameters, load)
+	parameters, err := forward.DecodeParameters(step.Parameters, load)
 	if err != nil {
 		return statement.Input{}, err
 	}
 	request := statement.Input{Forwarded: true, Files: s.files.Remote(p, step.More.Files), Request: statement.Request{
 		Principal: p, Query: step.Query, Parameters: parameters, Database: step.Database,
 		Timeout: time.Duration(step.TimeoutMs) * time.Millisecond, ArrivedMs: step.ArrivedMs, Format: step.More.Format,
-		Metadata: relay.DecodeMetadata(step.More.Metadata),
+		Metadata: forward.DecodeMetadata(step.More.Metadata),
 		Since:    since, Load: load, RequestID: step.More.RequestID, TraceID: step.More.TraceID,
 	}}
 	if _, err := s.validator.checkStatement(request.Request); err != nil {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/query/internal/consistency"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/tx"
 	"github.com/hivellm/nexus/fsm"
@@ -19,7 +18,7 @@ type validator struct {
 	gate        *admission.Gate
 	ids         *tx.Sealer
 	preparer    *statement.Preparer
-	consistency *consistency.Resolver
+	consistency *statement.ConsistencyResolver
 }
 
 func (v *validator) checkBegin(p tenancy.Principal, spec *TxSpec) error {

@@ -2,7 +2,7 @@ package transaction
 
 import (
 	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/query/internal/relay"
+	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -87,12 +87,12 @@ func (a *stepResponse) Extension() any { return &a.More }
 
 // statementStep encodes a statement for the node where its transaction lives.
 func statementStep(request statement.Input) (TxHop, error) {
-	parameters, err := relay.EncodeCounted(request.Parameters, request.Load)
+	parameters, err := forward.EncodeCounted(request.Parameters, request.Load)
 	return TxHop{
 		Step: StepStatement, Query: request.Query, Parameters: parameters, Database: request.Database,
 		TimeoutMs: request.Timeout.Milliseconds(), ArrivedMs: request.ArrivedMs,
 		More: TxHopMore{
-			Format: request.Format, Metadata: relay.EncodeMetadata(request.Metadata), Files: request.Files.Origin(),
+			Format: request.Format, Metadata: forward.EncodeMetadata(request.Metadata), Files: request.Files.Origin(),
 			RequestID: request.RequestID, TraceID: request.TraceID,
 		},
 	}, err

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/query/staging"
+	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -76,7 +76,7 @@ type Config struct {
 	// Embedders are the services for embeddings that agents may name.
 	Embedders []embedding.Service
 	// LoadCSV says what LOAD CSV may read on this node.
-	LoadCSV staging.Settings
+	LoadCSV loadcsv.Settings
 	// SkipEntries are the indexes of log entries to skip at this start (--skip-entry); they cannot be set in a file.
 	SkipEntries []uint64
 	// DiscardStore lets the node delete its store for a snapshot even if the other voters are no majority (--discard-store).
@@ -237,7 +237,7 @@ func defaults() *Config {
 		AuthRequired:    true,
 		Cypher:          tenancy.CypherNexus.String(),
 		Isolation:       tenancy.Serializable.String(),
-		LoadCSV:         staging.Settings{MaxBytes: staging.DefaultMaxBytes, Timeout: staging.DefaultTimeout},
+		LoadCSV:         loadcsv.Settings{MaxBytes: loadcsv.DefaultMaxBytes, Timeout: loadcsv.DefaultTimeout},
 		MaxStaleness:    DefaultMaxStaleness,
 		ErasureDeadline: DefaultErasureDeadline,
 		DiskStallLimit:  5 * time.Minute,

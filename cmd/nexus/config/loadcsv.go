@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/hivellm/nexus/api/query/staging"
+	"github.com/hivellm/nexus/api/query/loadcsv"
 )
 
 func listItems(text string) []string {
@@ -16,7 +16,7 @@ func listItems(text string) []string {
 func loadHosts(c *Config, text string) error {
 	c.LoadCSV.Hosts = listItems(text)
 	for _, host := range c.LoadCSV.Hosts {
-		if err := staging.CheckHost(host); err != nil {
+		if err := loadcsv.CheckHost(host); err != nil {
 			return err
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"net"
 
 	"github.com/hivellm/nexus/api/bolt"
-	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/raft/tcp"
 )
@@ -56,7 +56,7 @@ func (n *Node) boltAddress(c *config.Config) string {
 }
 
 // openBolt begins to serve Bolt.
-func (n *Node) openBolt(c *config.Config, open rest.Open, damping *damping.Damping) error {
+func (n *Node) openBolt(c *config.Config, open rest.Open, damping *socket.Damping) error {
 	if n.boltListener == nil {
 		return nil
 	}

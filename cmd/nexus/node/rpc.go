@@ -4,15 +4,15 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rpc"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
 
 // openRPC opens the port for the npm SDK. It is the last port to be opened: a configuration that does not name it may use
 // the usual one for something else, and the node then starts without it.
-func (n *Node) openRPC(c *config.Config, open rest.Open, damping *damping.Damping) error {
+func (n *Node) openRPC(c *config.Config, open rest.Open, damping *socket.Damping) error {
 	address, named := c.RPCListen()
 	if address == "" {
 		return nil

@@ -16,9 +16,9 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/damping"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/rest"
+	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/node/reclaim"
@@ -174,7 +174,7 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 func (n *Node) openFrontends(ctx context.Context, c *config.Config) (err error) {
 	settings := rest.Config{
 		Service: n.service, Listen: c.HTTP.Listen, TLSCertFile: c.HTTP.TLSCertFile, TLSKeyFile: c.HTTP.TLSKeyFile,
-		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: n.mcpHandler(c.Embedders), Logger: n.logger, Damping: damping.New(),
+		Insecure: c.HTTP.Insecure, MaxBodyBytes: c.HTTP.MaxBodyBytes, Agents: n.mcpHandler(c.Embedders), Logger: n.logger, Damping: socket.NewDamping(),
 		DebugFiles: func() (map[string][]byte, error) { return n.journal.Files(n.settings.Load()) },
 		Gateway:    n.gateway, OpenPort: n.env.Listen, Descriptors: descriptorShare{n, httpEighths},
 	}

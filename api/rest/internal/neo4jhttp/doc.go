@@ -3,7 +3,7 @@
 //
 //	Exchange.Serve      reads a request, runs its statements and writes the response (exchange.go)
 //	 ├ dialect          what differs between the two: transactional.go, query.go, with typed parameters in typed.go
-//	 ├ transaction.go   begins, resumes, commits and rolls back; api/internal/txnumber has the numbers of open transactions
+//	 ├ transaction.go   begins, resumes, commits and rolls back; api/query/transaction has the numbers of open transactions
 //	 ├ output           buffers the response, and streams a large one; package answer has encoded the rows
 //	 └ failure.go       errors, with the codes of api/internal/neostatus
 //	shapes.go           the bodies, for encoding/json and /openapi.json

@@ -7,8 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/traceparent"
-	"github.com/hivellm/nexus/api/internal/txnumber"
+	"github.com/hivellm/nexus/api/internal/lifecycle"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
 	"github.com/hivellm/nexus/graph/value"
@@ -94,7 +93,7 @@ func (x *Exchange) begin(ctx context.Context) error {
 		return err
 	}
 	t.id = begun.ID
-	registered := txnumber.Transaction{ID: t.id, Database: tenancy.CanonicalDatabase(x.Database), Idle: t.idle, Hidden: t.hidden}
+	registered := transaction.Numbered{ID: t.id, Database: tenancy.CanonicalDatabase(x.Database), Idle: t.idle, Hidden: t.hidden}
 	if registered.Left, err = t.left(); err != nil {
 		return err
 	}
@@ -140,7 +139,7 @@ func (x *Exchange) resume(ctx context.Context) error {
 // noteTrace takes the traceparent from the transaction's metadata, unless the request has its own in a header.
 func (x *Exchange) noteTrace(metadata *value.Map) {
 	if x.Lifecycle.Parent == "" {
-		x.Lifecycle.Parent = traceparent.FromMetadata(metadata)
+		x.Lifecycle.Parent = lifecycle.TraceParentFromMetadata(metadata)
 	}
 }
 

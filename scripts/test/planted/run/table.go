@@ -336,7 +336,7 @@ var table = []row{
 	// What can write is not charged at the door. Trigger: one call of every door.
 	{"charge-skipped", "R13", "./api/rest", "TestLimits_EachDoorIsChargedOnce"},
 	// A listed name is dialled wherever it leads. Trigger: the name resolves to loopback or a private network.
-	{"load-address-unchecked", "LOAD CSV", "./api/query/staging", "TestFetch_DialsOnlyAllowedAddresses"},
+	{"load-address-unchecked", "LOAD CSV", "./api/query/loadcsv", "TestFetch_DialsOnlyAllowedAddresses"},
 	// A string grows without a charge. Trigger: a long delimiter between many words.
 	{"builder-uncharged", "memory", "./graph/cypher", "TestAmplifyingArguments_AreCharged/apoc.text.slug#01"},
 	// A move goes on although a node has not confirmed the fence. Trigger: local reads at a source node that is cut off.

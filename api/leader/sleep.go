@@ -1,0 +1,19 @@
+package leader
+
+import (
+	"context"
+	"time"
+)
+
+// This file waits for a time, or until a context ends.
+
+// Sleep waits for d, and reports whether ctx still lasts.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
