@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -26,7 +26,7 @@ func (s *Service) collectAudit(ctx context.Context, request auditRequest, encode
 	}
 	for cell, answer := range answers {
 		var theirs auditAnswers
-		if wire.Unmarshal(answer, &theirs) != nil {
+		if peer.Unmarshal(answer, &theirs) != nil {
 			silent = append(silent, cell)
 			continue
 		}
@@ -56,8 +56,8 @@ func (s *Service) collectOwnAudit(ctx context.Context, request auditRequest, enc
 // serveCellAudit answers the cell that a tenant has moved to.
 func (s *Service) serveCellAudit(ctx context.Context, encoded cells.Message) (cells.Message, error) {
 	var request auditRequest
-	if err := wire.Unmarshal(encoded, &request); err != nil {
+	if err := peer.Unmarshal(encoded, &request); err != nil {
 		return nil, fmt.Errorf("decode another cell's request for audit records: %w", err)
 	}
-	return wire.Marshal(new(s.collectOwnAudit(ctx, request, encoded)))
+	return peer.Marshal(new(s.collectOwnAudit(ctx, request, encoded)))
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // audited returns the records of a path of the audit log.
@@ -154,8 +154,8 @@ func TestAudit_TheLeaderRecordsChangesForAnEarlierRelease(t *testing.T) {
 
 		// A node of 0.23.0 sends an operation without an extension.
 		principal := c.Operator(t, follower)
-		body, _ := wire.Marshal(ann.ID.String())
-		request, _ := wire.Marshal(operation.Request{Name: "tenant.delete", KeyID: principal.KeyID(), AuthVersion: principal.AuthVersion(), Body: body})
+		body, _ := peer.Marshal(ann.ID.String())
+		request, _ := peer.Marshal(operation.Request{Name: "tenant.delete", KeyID: principal.KeyID(), AuthVersion: principal.AuthVersion(), Body: body})
 		if _, err := follower.Raft.Call(t.Context(), leader.Raft.Self().ID, operation.Method, request); err != nil {
 			t.Fatal(err)
 		}

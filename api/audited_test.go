@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -75,7 +75,7 @@ func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
 	if page := read(api.AuditQuery{Limit: 1000}); len(page.Missing) != 1 || page.Missing[0] != gone.Name && page.Missing[0] != gone.Raft.Self().ID || len(page.Entries) != 20 {
 		t.Errorf("with %s stopped: got missing %v and %d records, want it missing and 20 records", gone.Name, page.Missing, len(page.Entries))
 	}
-	tooLong, err := wire.Marshal(map[string]uint64{strings.Repeat("n", 16<<10): 1})
+	tooLong, err := peer.Marshal(map[string]uint64{strings.Repeat("n", 16<<10): 1})
 	if err != nil {
 		t.Fatal(err)
 	}

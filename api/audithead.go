@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -32,7 +32,7 @@ type inheritedHead struct {
 	Hash   string
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (h *auditHead) Extension() any { return &h.More }
 
 func (s *Service) ownAuditHead(context.Context) (auditHead, error) {
@@ -102,7 +102,7 @@ func (s *Service) serveAuditHead(ctx context.Context, _ string, _ []byte) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	return wire.Marshal(&head)
+	return peer.Marshal(&head)
 }
 
 // AuditHeads returns the heads of the nodes' audit logs that the replicated log holds, and the position and hash of the
@@ -126,7 +126,7 @@ func (s *Service) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[stri
 	for _, head := range s.machine.AuditHeads() {
 		request.From[head.NodeID] = math.MaxUint64 // only the ends of the chains are wanted
 	}
-	encoded, err := wire.Marshal(&request)
+	encoded, err := peer.Marshal(&request)
 	if err != nil {
 		return nil, s.Explain(fmt.Errorf("encode a request for audit records: %w", err))
 	}

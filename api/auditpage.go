@@ -14,7 +14,6 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -98,7 +97,7 @@ type auditSearch struct {
 	ByTenant bool
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (r *auditRequest) Extension() any { return &r.search }
 
 // sinceInCursor is the entry of a cursor that keeps the time from which the first page selected. No node has this id.
@@ -133,7 +132,7 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery, byTenant bool) (A
 	} else {
 		request.SinceMs = int64(request.From[sinceInCursor])
 	}
-	encoded, err := wire.Marshal(&request)
+	encoded, err := peer.Marshal(&request)
 	if err != nil {
 		return AuditPage{}, s.Explain(fmt.Errorf("encode a request for audit records: %w", err))
 	}
@@ -225,18 +224,18 @@ func (s *Service) auditLoad(ctx context.Context, q auditRequest) *running.Load {
 
 func (s *Service) serveAudit(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	var q auditRequest
-	if err := wire.Unmarshal(request, &q); err != nil {
+	if err := peer.Unmarshal(request, &q); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request for audit records: %v", err)
 	}
 	answer, err := s.readAudit(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	return wire.Marshal(&answer)
+	return peer.Marshal(&answer)
 }
 
 func sealCursor(next map[string]uint64) (string, error) {
-	encoded, err := wire.Marshal(next)
+	encoded, err := peer.Marshal(next)
 	return base64.RawURLEncoding.EncodeToString(encoded), err
 }
 
@@ -252,5 +251,5 @@ func openCursor(text string) (map[string]uint64, error) {
 		return nil, err
 	}
 	var next map[string]uint64
-	return next, wire.Unmarshal(raw, &next)
+	return next, peer.Unmarshal(raw, &next)
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // auditAnswer is a page of the chain of one node.
@@ -27,7 +27,7 @@ type auditSpan struct {
 	Inherited   bool
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (a *auditAnswer) Extension() any { return &auditExtender{answers: []*auditAnswer{a}} }
 
 // auditAnswers has the answers of a cell's nodes, and names those that gave none.
@@ -38,7 +38,7 @@ type auditAnswers struct {
 	lost []AuditGap
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (a *auditAnswers) Extension() any {
 	e := &auditExtender{lost: &a.lost}
 	for i := range a.Answers {
@@ -85,7 +85,7 @@ func (e *auditExtender) EncodeMsgpack(encoder *msgpack.Encoder) error {
 			more.Databases, more.TraceIDs = append(more.Databases, entry.Database), append(more.TraceIDs, entry.TraceID)
 		}
 		for _, inherited := range answer.inherited {
-			encoded, err := wire.Marshal(&inherited)
+			encoded, err := peer.Marshal(&inherited)
 			if err != nil {
 				return err
 			}
@@ -116,7 +116,7 @@ func (e *auditExtender) DecodeMsgpack(decoder *msgpack.Decoder) error {
 		}
 		for ; len(more.Inherited) > 0; more.Inherited = more.Inherited[1:] {
 			var inherited auditAnswer
-			if err := wire.Unmarshal(more.Inherited[0], &inherited); err != nil {
+			if err := peer.Unmarshal(more.Inherited[0], &inherited); err != nil {
 				return err
 			}
 			answer.inherited = append(answer.inherited, inherited)

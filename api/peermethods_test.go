@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/operation"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -143,7 +142,7 @@ type peerVoice struct {
 
 func (p peerVoice) encode(v any) []byte {
 	p.t.Helper()
-	encoded, err := wire.Marshal(v)
+	encoded, err := peer.Marshal(v)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -165,7 +164,7 @@ func (p peerVoice) say(what any) apierror.Code {
 	default:
 		var said []byte
 		if said, err = p.from.Raft.Call(ctx, p.to, operation.Method, letter); err == nil {
-			err = wire.Unmarshal(said, &result)
+			err = peer.Unmarshal(said, &result)
 		}
 	}
 	var refused apierror.Error
@@ -174,7 +173,7 @@ func (p peerVoice) say(what any) apierror.Code {
 	case errors.Is(err, peer.ErrNotTaken):
 		return notTaken
 	case errors.As(err, &failure):
-		err = wire.Unmarshal(failure.Encoded, &refused)
+		err = peer.Unmarshal(failure.Encoded, &refused)
 	case result.Refusal != nil:
 		refused = *result.Refusal
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
@@ -313,7 +312,7 @@ func TestScenario_ForwardOfAnEarlierTermArrivesLate(t *testing.T) {
 			t.Fatal("leadership moved by itself")
 		}
 		principal := apitest.Authenticate(t, s.follower, s.key)
-		letter, err := wire.Marshal(&query.Hop{
+		letter, err := peer.Marshal(&query.Hop{
 			Term: term, ID: leader.NewRequestID(), KeyID: principal.KeyID(), AuthVersion: principal.AuthVersion(), Query: "CREATE (:Late)",
 			Parameters: value.AppendEncoded(nil, value.MapOf(value.NewMap(nil, nil))), Consistency: statement.Strong,
 		})

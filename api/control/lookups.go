@@ -11,7 +11,6 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/hubpoll"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -92,7 +91,7 @@ func (p *Plane) admitHere(ctx context.Context, request admission) (_ learned, er
 
 func (p *Plane) serveAdmit(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
 	var request admission
-	if wire.Unmarshal(encoded, &request) != nil {
+	if peer.Unmarshal(encoded, &request) != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed admission")
 	}
 	ctx, cancel := context.WithTimeout(ctx, AdmitWait)
@@ -101,7 +100,7 @@ func (p *Plane) serveAdmit(ctx context.Context, _ string, encoded []byte) ([]byt
 	if err != nil {
 		return nil, refusal(err)
 	}
-	return wire.Marshal(&answer)
+	return peer.Marshal(&answer)
 }
 
 // dueList collects what this node's requests have found due, for the leader.
@@ -164,18 +163,18 @@ func (p *Plane) tellDue() {
 
 func (p *Plane) serveRefresh(_ context.Context, _ string, encoded []byte) ([]byte, error) {
 	var due refresh
-	if wire.Unmarshal(encoded, &due) != nil || len(due.UserIDs) > maxDue {
+	if peer.Unmarshal(encoded, &due) != nil || len(due.UserIDs) > maxDue {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed list of users")
 	}
 	if err := p.poller.Refresh(due.UserIDs); err != nil {
 		return nil, refusal(err)
 	}
-	return wire.Marshal(true)
+	return peer.Marshal(true)
 }
 
 // askWith is ask with a message.
 func (p *Plane) askWith(ctx context.Context, method string, request, into any) error {
-	encoded, err := wire.Marshal(request)
+	encoded, err := peer.Marshal(request)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -95,7 +94,7 @@ func (p *Plane) serveLearn(ctx context.Context, _ string, request []byte) ([]byt
 	if err != nil && !answer.Unknown {
 		return nil, refusal(err)
 	}
-	return wire.Marshal(&answer)
+	return peer.Marshal(&answer)
 }
 
 // pull makes the leader pull from the hub now, and waits until this node has applied the result.
@@ -114,7 +113,7 @@ func (p *Plane) servePull(ctx context.Context, _ string, _ []byte) ([]byte, erro
 		return nil, refusal(err)
 	}
 	index := p.config.Machine.Applied()
-	return wire.Marshal(&index)
+	return peer.Marshal(&index)
 }
 
 // Status is the state of the control plane, for operators.
@@ -167,13 +166,13 @@ func (s *leaderStatus) EncodeMsgpack(e *msgpack.Encoder) error { return e.Encode
 // DecodeMsgpack implements msgpack.CustomDecoder.
 func (s *leaderStatus) DecodeMsgpack(d *msgpack.Decoder) error { return d.Decode(&s.breaker) }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (s *leaderStatus) Extension() any { return &s.more }
 
 func (p *Plane) serveStatus(context.Context, string, []byte) ([]byte, error) {
 	answer := &leaderStatus{breaker: string(p.reconciler.Status().Breaker)}
 	answer.more.Problem = p.problem()
-	return wire.Marshal(answer)
+	return peer.Marshal(answer)
 }
 
 func (p *Plane) problem() string {
@@ -233,7 +232,7 @@ func (p *Plane) ask(ctx context.Context, method string, request []byte, into any
 	if err != nil {
 		return fmt.Errorf("call the leader: %w", err)
 	}
-	return wire.Unmarshal(answer, into)
+	return peer.Unmarshal(answer, into)
 }
 
 // refusal returns the answer of a leader that failed to do what it was asked.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft/peer"
@@ -43,7 +42,7 @@ type question struct {
 	more  screening
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (q *question) Extension() any { return &q.more }
 
 // ballot is the answer: Same, or Known and the votes. Neither is set if the node does not remember the mark.
@@ -53,7 +52,7 @@ type ballot struct {
 	more        screened
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (b *ballot) Extension() any { return &b.more }
 
 // verdict is the leader's decision for one node.
@@ -104,7 +103,7 @@ func votesOf(list []voteOnWire) []fsm.Vote {
 
 // sumOf returns a hash of votes.
 func sumOf(votes []fsm.Vote) []byte {
-	encoded, _ := wire.Marshal(votesOnWire(votes)) // numbers always encode
+	encoded, _ := peer.Marshal(votesOnWire(votes)) // numbers always encode
 	sum := sha256.Sum256(encoded)
 	return sum[:]
 }
@@ -147,11 +146,11 @@ func (k *Keeper) collectVotes(ctx context.Context, index uint64, own []fsm.Vote,
 }
 
 func (k *Keeper) askVotes(ctx context.Context, voter string, index uint64, own []fsm.Vote) ([]fsm.Vote, error) {
-	request, _ := wire.Marshal(&question{Index: index, Sum: sumOf(own)}) // numbers and bytes always encode
+	request, _ := peer.Marshal(&question{Index: index, Sum: sumOf(own)}) // numbers and bytes always encode
 	encoded, err := k.config.Node.Call(ctx, voter, methodVotes, request)
 	var answer ballot
 	if err == nil {
-		err = wire.Unmarshal(encoded, &answer)
+		err = peer.Unmarshal(encoded, &answer)
 	}
 	if err != nil {
 		return nil, err
@@ -171,7 +170,7 @@ func (k *Keeper) askVotes(ctx context.Context, voter string, index uint64, own [
 // serveVotes returns this node's votes at a mark, once it has applied it.
 func (k *Keeper) serveVotes(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	var q question
-	if err := wire.Unmarshal(request, &q); err != nil {
+	if err := peer.Unmarshal(request, &q); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "%v", err)
 	}
 	if q.more.Screen {
@@ -182,16 +181,16 @@ func (k *Keeper) serveVotes(ctx context.Context, _ string, request []byte) ([]by
 	}
 	votes, known := k.config.Machine.Integrity().Votes(q.Index)
 	if known && bytes.Equal(sumOf(votes), q.Sum) {
-		return wire.Marshal(&ballot{Same: true, Known: true})
+		return peer.Marshal(&ballot{Same: true, Known: true})
 	}
-	return wire.Marshal(&ballot{Known: known, Votes: votesOnWire(votes)})
+	return peer.Marshal(&ballot{Known: known, Votes: votesOnWire(votes)})
 }
 
 // sendVerdict sends a verdict to a node.
 func (k *Keeper) sendVerdict(ctx context.Context, node string, v verdict) error {
 	ctx, cancel := context.WithTimeout(ctx, tellTimeout)
 	defer cancel()
-	encoded, _ := wire.Marshal(&v) // numbers and text always encode
+	encoded, _ := peer.Marshal(&v) // numbers and text always encode
 	_, err := k.config.Node.Call(ctx, node, methodVerdict, encoded)
 	return err
 }
@@ -202,7 +201,7 @@ func (k *Keeper) serveVerdict(_ context.Context, from string, request []byte) ([
 		return nil, peer.Refuse(peer.CodeRefused, "node %s is not the leader, as far as this node knows", from)
 	}
 	var v verdict
-	if err := wire.Unmarshal(request, &v); err != nil {
+	if err := peer.Unmarshal(request, &v); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "%v", err)
 	}
 	minority := placesOf(v.Minority)

@@ -5,13 +5,13 @@ package digest
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // EncodeVerdict returns a leader's verdict for a node whose copy of a database differs.
 func EncodeVerdict(index uint64, differs fsm.Place, source string) []byte {
-	encoded, _ := wire.Marshal(&verdict{Index: index, Minority: placesOnWire([]fsm.Place{differs}), Source: source})
+	encoded, _ := peer.Marshal(&verdict{Index: index, Minority: placesOnWire([]fsm.Place{differs}), Source: source})
 	return encoded
 }
 

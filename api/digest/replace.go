@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -122,7 +121,7 @@ func (k *Keeper) askSources(ctx context.Context, leader string) ([]string, error
 	encoded, err := k.config.Node.Call(ctx, leader, methodSources, nil)
 	var answer sources
 	if err == nil {
-		err = wire.Unmarshal(encoded, &answer)
+		err = peer.Unmarshal(encoded, &answer)
 	}
 	return answer.Nodes, err
 }
@@ -133,5 +132,5 @@ func (k *Keeper) serveSources(_ context.Context, from string, _ []byte) ([]byte,
 	if k.judged == nil {
 		return nil, peer.Refuse(peer.CodeRefused, "this leader has not compared digests yet")
 	}
-	return wire.Marshal(&sources{Nodes: slices.Clip(k.judged.sources(from, k.config.Node.Self().ID))})
+	return peer.Marshal(&sources{Nodes: slices.Clip(k.judged.sources(from, k.config.Node.Self().ID))})
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
@@ -53,7 +52,7 @@ func (k *Keeper) mark(ctx context.Context, from int, nodes []string) (index uint
 func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (suspects []fsm.Place, answered []string) {
 	ctx, cancel := context.WithTimeout(ctx, min(answerTimeout, k.config.Every))
 	defer cancel()
-	request, _ := wire.Marshal(&question{Sum: sumOf(own), more: screening{ // numbers and bytes always encode
+	request, _ := peer.Marshal(&question{Sum: sumOf(own), more: screening{ // numbers and bytes always encode
 		Screen: true, Applied: k.config.Machine.Applied(), First: placesOnWire([]fsm.Place{own[0].Place})[0],
 	}})
 	ballots, errs := make([]ballot, len(nodes)), make([]error, len(nodes))
@@ -80,7 +79,7 @@ func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (su
 func (k *Keeper) askToScreen(ctx context.Context, node string, request []byte) (answer ballot, err error) {
 	encoded, err := k.config.Node.Call(ctx, node, methodVotes, request)
 	if err == nil {
-		err = wire.Unmarshal(encoded, &answer)
+		err = peer.Unmarshal(encoded, &answer)
 	}
 	return answer, err
 }
@@ -127,5 +126,5 @@ func (k *Keeper) serveScreening(ctx context.Context, q question) ([]byte, error)
 	if answer.Same = bytes.Equal(sumOf(votes), q.Sum); !answer.Same {
 		answer.Votes = votesOnWire(votes)
 	}
-	return wire.Marshal(&answer)
+	return peer.Marshal(&answer)
 }

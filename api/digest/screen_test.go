@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -47,9 +47,9 @@ func TestScreening_ThePreviousReleaseReadsItsMessages(t *testing.T) {
 		{&question{Index: 7, more: screening{Screen: true}}, &oldQuestion}, {&oldQuestion, &newQuestion},
 		{&ballot{Known: true, more: screened{Screened: true}}, &oldBallot}, {&oldBallot, &newBallot},
 	} {
-		encoded, err := wire.Marshal(c.from)
+		encoded, err := peer.Marshal(c.from)
 		if err == nil {
-			err = wire.Unmarshal(encoded, c.to)
+			err = peer.Unmarshal(encoded, c.to)
 		}
 		if err != nil {
 			t.Fatal(err)

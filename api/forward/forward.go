@@ -24,7 +24,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -155,7 +154,7 @@ func (u *unpacker) takeItem(kind byte, body []byte) (end []byte, done bool, err 
 	switch kind {
 	case itemColumns:
 		var names []string
-		if err := wire.Unmarshal(body, &names); err != nil {
+		if err := peer.Unmarshal(body, &names); err != nil {
 			return nil, false, fmt.Errorf("decode columns: %w", err)
 		}
 		return nil, false, u.sink.Columns(names)
@@ -209,7 +208,7 @@ func MarkSends(sink Sink, await func() (resume func())) {
 
 // Columns implements Sink.
 func (p *packer) Columns(names []string) error {
-	encoded, err := wire.Marshal(names)
+	encoded, err := peer.Marshal(names)
 	if err != nil {
 		return fmt.Errorf("encode columns: %w", err)
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // The code in relay*.go has the pieces that forwarded queries and forwarded transaction steps share: the encoding of parameters and
@@ -54,7 +54,7 @@ func RemoteError(err error) error {
 		return apierror.New(apierror.PayloadTooLarge, "%s", apierror.Sentence(failure.TooLarge))
 	}
 	var refused apierror.Error
-	if err := wire.Unmarshal(failure.Encoded, &refused); err != nil {
+	if err := peer.Unmarshal(failure.Encoded, &refused); err != nil {
 		return fmt.Errorf("decode a peer's error: %w", err)
 	}
 	if refused.Code == apierror.NoLeader {

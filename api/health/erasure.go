@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -57,11 +57,11 @@ type erased struct {
 	status types.NodeErasure
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (e *erased) Extension() any { return &e.status }
 
 func (m *Monitor) askErasers(ctx context.Context, call eraseCall) types.Erasure {
-	request, _ := wire.Marshal(&call) // numbers always encode
+	request, _ := peer.Marshal(&call) // numbers always encode
 	answers, missing := members.Everyone(ctx, m.config.Node, methodErase, request, func(ctx context.Context) (erased, error) { return m.erase(ctx, call) })
 	all := types.Erasure{Done: len(missing) == 0 && len(answers) > 0, Index: call.Applied, Nodes: []types.NodeErasure{}, Missing: append([]string{}, missing...)}
 	for _, answer := range answers {
@@ -72,14 +72,14 @@ func (m *Monitor) askErasers(ctx context.Context, call eraseCall) types.Erasure 
 
 func (m *Monitor) serveErase(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	var call eraseCall
-	if err := wire.Unmarshal(request, &call); err != nil {
+	if err := peer.Unmarshal(request, &call); err != nil {
 		return nil, err
 	}
 	own, err := m.erase(ctx, call)
 	if err != nil {
 		return nil, err
 	}
-	return wire.Marshal(&own)
+	return peer.Marshal(&own)
 }
 
 func (m *Monitor) erase(ctx context.Context, call eraseCall) (erased, error) {

@@ -9,8 +9,8 @@ import (
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/hivehub"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/reserve"
 	"github.com/hivellm/nexus/raft/retention"
 )
@@ -96,12 +96,12 @@ type examined struct {
 	found  examination
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (e *examined) Extension() any { return &e.found }
 
 func (m *Monitor) serveExamination(ctx context.Context, _ string, _ []byte) ([]byte, error) {
 	own := m.examine(ctx)
-	return wire.Marshal(&own)
+	return peer.Marshal(&own)
 }
 
 func (m *Monitor) examine(ctx context.Context) examined {

@@ -12,9 +12,9 @@ import (
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
@@ -45,10 +45,10 @@ func NewTop(machine *fsm.Machine, node *raft.Node, gate *admission.Gate, recorde
 
 func (v *Top) serveRecent(_ context.Context, _ string, request []byte) ([]byte, error) {
 	var endMs int64
-	if err := wire.Unmarshal(request, &endMs); err != nil {
+	if err := peer.Unmarshal(request, &endMs); err != nil {
 		return nil, err
 	}
-	return wire.Marshal(v.recent.Window(time.UnixMilli(endMs)))
+	return peer.Marshal(v.recent.Window(time.UnixMilli(endMs)))
 }
 
 // Page returns one page of a ranking. Errors are *apierror.Error.
@@ -108,7 +108,7 @@ func (v *Top) InUse(ctx context.Context) map[uint64]bool {
 
 // collect sums the counters of all members by tenant number. missing names the members that did not answer.
 func (v *Top) collect(ctx context.Context, end time.Time) (sums map[uint64]running.RecentCounts, missing []string, err error) {
-	request, err := wire.Marshal(end.UnixMilli())
+	request, err := peer.Marshal(end.UnixMilli())
 	if err != nil {
 		return nil, nil, err
 	}

@@ -22,9 +22,9 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -210,7 +210,7 @@ func (c *Claim) End(ctx context.Context, response []byte, failure error) {
 			return
 		}
 		ended.Refusal = encodeRefusal(*refused)
-	} else if encoded, _ := wire.Marshal(&storedResponse{c.written.list(), response}); len(encoded) <= command.MaxResponseBytes { // plain types
+	} else if encoded, _ := peer.Marshal(&storedResponse{c.written.list(), response}); len(encoded) <= command.MaxResponseBytes { // plain types
 		ended.Response = encoded
 	}
 	_, _ = c.send(ctx, command.StepFinish, ended) // the client gets the outcome of the request in any case
@@ -228,9 +228,9 @@ func MayHaveEffect(e *apierror.Error) bool {
 
 func encodeRefusal(e apierror.Error) []byte {
 	e.Hint = "the request does not run again under this Idempotency-Key: check what it has changed, and use a new key if it must"
-	encoded, _ := wire.Marshal(&e) // strings and integers
+	encoded, _ := peer.Marshal(&e) // strings and integers
 	if len(encoded) > command.MaxRefusalBytes {
-		encoded, _ = wire.Marshal(&apierror.Error{Code: e.Code, Detail: fmt.Sprintf("%.300s…", e.Detail), Hint: e.Hint, More: apierror.More{Batches: e.More.Batches}})
+		encoded, _ = peer.Marshal(&apierror.Error{Code: e.Code, Detail: fmt.Sprintf("%.300s…", e.Detail), Hint: e.Hint, More: apierror.More{Batches: e.More.Batches}})
 	}
 	return encoded
 }
@@ -239,7 +239,7 @@ func (o outcome) decode(registry *fsm.Registry, tenant tenancy.ID) ([]byte, erro
 	switch {
 	case len(o.Response) > 0:
 		var stored storedResponse
-		if err := wire.Unmarshal(o.Response, &stored); err != nil {
+		if err := peer.Unmarshal(o.Response, &stored); err != nil {
 			return nil, apierror.New(apierror.Internal, "%s", apierror.InternalDetail).Because(err)
 		}
 		if err := CheckLive(registry, tenant, stored.Databases...); err != nil {
@@ -253,7 +253,7 @@ func (o outcome) decode(registry *fsm.Registry, tenant tenancy.ID) ([]byte, erro
 		return nil, ErrResponseLost
 	}
 	var refused apierror.Error
-	if err := wire.Unmarshal(o.Refusal, &refused); err != nil {
+	if err := peer.Unmarshal(o.Refusal, &refused); err != nil {
 		return nil, apierror.New(apierror.Internal, "%s", apierror.InternalDetail).Because(err)
 	}
 	return nil, &refused

@@ -7,7 +7,6 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/attribution"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
@@ -96,14 +95,14 @@ func Once[T any](l *Leader, here func(term uint64) (T, error), there func(node s
 // Ask calls another node and decodes its answer. ErrNotTaken means that the node did not begin; any other error leaves open
 // what it did.
 func (l *Leader) Ask(ctx context.Context, node, method string, question, answer any) error {
-	encoded, err := wire.Marshal(question)
+	encoded, err := peer.Marshal(question)
 	if err != nil {
 		return fmt.Errorf("encode a request for %s: %w", method, err)
 	}
 	if encoded, err = l.node.Call(ctx, node, method, encoded); err != nil {
 		return Missed(err)
 	}
-	return wire.Unmarshal(encoded, answer)
+	return peer.Unmarshal(encoded, answer)
 }
 
 // notLeading is the code with which a node refuses what only the leader does.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -42,7 +41,7 @@ func (g *Group) Certificates(ctx context.Context, p tenancy.Principal, renewal R
 	if g.config.Node.Self().Peer == "" {
 		return nil, nil, apierror.New(apierror.Conflict, "A standalone node has no certificates")
 	}
-	request, err := wire.Marshal(&renewal)
+	request, err := peer.Marshal(&renewal)
 	if err != nil {
 		return nil, nil, g.config.Gate.Explain(err)
 	}
@@ -52,11 +51,11 @@ func (g *Group) Certificates(ctx context.Context, p tenancy.Principal, renewal R
 
 func (g *Group) serveCertificate(_ context.Context, _ string, request []byte) ([]byte, error) {
 	var renewal Renewal
-	if err := wire.Unmarshal(request, &renewal); err != nil {
+	if err := peer.Unmarshal(request, &renewal); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed renewal: %v", err)
 	}
 	own := g.renew(renewal)
-	return wire.Marshal(&own)
+	return peer.Marshal(&own)
 }
 
 // renew takes this node's part of a renewal. The authority's signature counts, not who brought it.

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // AskPatience bounds the wait for a node's answer.
@@ -28,7 +28,7 @@ func Everyone[T any](ctx context.Context, node *raft.Node, method string, reques
 			}
 			answer, err := node.Call(ctx, m.ID, method, request)
 			if err == nil {
-				err = wire.Unmarshal(answer, &found[i])
+				err = peer.Unmarshal(answer, &found[i])
 			}
 			faults[i] = err
 		})

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/survey"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -39,7 +39,7 @@ type settingsMessage struct {
 	found  NodeSettings
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (m *settingsMessage) Extension() any { return &m.found }
 
 // SetSharedSettings replaces the settings that this node reports to the other members.
@@ -59,7 +59,7 @@ func (g *Group) ownSettings() NodeSettings {
 }
 
 func (g *Group) serveSettings(context.Context, string, []byte) ([]byte, error) {
-	return wire.Marshal(&settingsMessage{g.config.Node.Self().ID, g.ownSettings()})
+	return peer.Marshal(&settingsMessage{g.config.Node.Self().ID, g.ownSettings()})
 }
 
 // SettingsOf asks the members that are alive for their settings. Those that do not answer within AskPatience are left out.
@@ -90,7 +90,7 @@ func (g *Group) askSettings(ctx context.Context, nodeID string) (s NodeSettings,
 	answer, err := g.config.Node.Call(ctx, nodeID, methodSettings, nil)
 	var message settingsMessage
 	if err == nil {
-		err = wire.Unmarshal(answer, &message)
+		err = peer.Unmarshal(answer, &message)
 	}
 	return message.found, err
 }

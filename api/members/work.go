@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -33,7 +33,7 @@ type Work struct {
 	more struct{ AuditPending bool } // it has audit records to hand over
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (w *Work) Extension() any { return &w.more }
 
 // idle reports whether no work is left and none can come.
@@ -111,5 +111,5 @@ func (g *Group) workOf(ctx context.Context, nodeID string) (Work, error) {
 
 func (g *Group) serveWork(context.Context, string, []byte) ([]byte, error) {
 	own := g.ownWork()
-	return wire.Marshal(&own)
+	return peer.Marshal(&own)
 }

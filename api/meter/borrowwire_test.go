@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
@@ -23,9 +23,9 @@ func TestBorrow_IsCompatibleWithThePreviousRelease(t *testing.T) {
 	type oldAnswer struct{ Loans []oldLoan }
 	pass := func(from, to any) {
 		t.Helper()
-		encoded, err := wire.Marshal(from)
+		encoded, err := peer.Marshal(from)
 		if err == nil {
-			err = wire.Unmarshal(encoded, to)
+			err = peer.Unmarshal(encoded, to)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -59,7 +59,7 @@ func TestBorrow_KeepsTheEncodedFieldNames(t *testing.T) {
 	request := newBorrowRequest(7, []ledger.TokenRequest{{InGrace: 1, DebtNs: 5}})
 	answer := newBorrowAnswer([]ledger.Loan{{InGrace: 5, GraceLeadNs: 6, Retry: true}})
 	for message, names := range map[any][]string{request: {"Patient", "DebtNs"}, answer: {"Patient", "SoonerNs", "Again"}} {
-		encoded, err := wire.Marshal(message)
+		encoded, err := peer.Marshal(message)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
@@ -141,7 +140,7 @@ func (l *Link) borrow(ctx context.Context, incarnation uint64, asks []ledger.Tok
 
 func (l *Link) serveBorrow(_ context.Context, from string, encoded []byte) ([]byte, error) {
 	var request borrowRequest
-	if err := wire.Unmarshal(encoded, &request); err != nil || len(request.Asks) > ledger.MaxTenantsPerCall {
+	if err := peer.Unmarshal(encoded, &request); err != nil || len(request.Asks) > ledger.MaxTenantsPerCall {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed token request for %d tenants: %v", len(request.Asks), err)
 	}
 	loans, err := l.Ledger.Lend(from, request.Incarnation, request.asks())
@@ -151,7 +150,7 @@ func (l *Link) serveBorrow(_ context.Context, from string, encoded []byte) ([]by
 	case err != nil:
 		return nil, err
 	}
-	return wire.Marshal(newBorrowAnswer(loans))
+	return peer.Marshal(newBorrowAnswer(loans))
 }
 
 // consentTransport returns the transport over which this node, as leader, asks for consent to lend tokens.
@@ -173,11 +172,11 @@ func (l *Link) askConsent(ctx context.Context, node string, to, former ledger.Le
 
 func (l *Link) serveConsent(_ context.Context, from string, encoded []byte) ([]byte, error) {
 	var request consentRequest
-	if err := wire.Unmarshal(encoded, &request); err != nil || request.To.Node != from {
+	if err := peer.Unmarshal(encoded, &request); err != nil || request.To.Node != from {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed consent request for lender %q: %v", request.To.Node, err)
 	}
 	reply := l.Meter.GiveConsent(request.To, request.Former, l.Ledger.IsLeader)
-	return wire.Marshal(&reply)
+	return peer.Marshal(&reply)
 }
 
 // renewLocal asks the leader to grant or renew this node's lease on local tokens.
@@ -192,10 +191,10 @@ func (l *Link) renewLocal(ctx context.Context, request ledger.LocalRequest) (boo
 
 func (l *Link) serveLocal(_ context.Context, from string, encoded []byte) ([]byte, error) {
 	var request ledger.LocalRequest
-	if err := wire.Unmarshal(encoded, &request); err != nil {
+	if err := peer.Unmarshal(encoded, &request); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request for local tokens: %v", err)
 	}
-	return wire.Marshal(l.Ledger.RenewLocal(from, request))
+	return peer.Marshal(l.Ledger.RenewLocal(from, request))
 }
 
 // recall asks a node, possibly this one, to give back local tokens or quota units.
@@ -209,9 +208,9 @@ func (l *Link) recall(ctx context.Context, r ledger.Recall) (answer ledger.Recal
 
 func (l *Link) serveRecall(_ context.Context, _ string, encoded []byte) ([]byte, error) {
 	var r ledger.Recall
-	if err := wire.Unmarshal(encoded, &r); err != nil || max(len(r.Tokens), len(r.Units)) > ledger.MaxTenantsPerCall {
+	if err := peer.Unmarshal(encoded, &r); err != nil || max(len(r.Tokens), len(r.Units)) > ledger.MaxTenantsPerCall {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed recall for %d and %d tenants: %v", len(r.Tokens), len(r.Units), err)
 	}
 	answer := l.Meter.Recall(r)
-	return wire.Marshal(&answer)
+	return peer.Marshal(&answer)
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/internal/attribution"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
@@ -62,7 +61,7 @@ type requestAudit struct {
 	Collects          bool
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (r *Request) Extension() any { return &r.audit }
 
 // Result is the answer of an operation, and the log index of its effect.
@@ -77,7 +76,7 @@ type Result struct {
 // resultAudit has what an operation changed, also one that failed later.
 type resultAudit struct{ Changes []attribution.Change }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (r *Result) Extension() any { return &r.audit }
 
 // NewTable returns an empty table and registers the call for it.
@@ -97,14 +96,14 @@ type Operation[In, Out any] struct {
 func Add[In, Out any](t *Table, name string, f tenancy.Function, run func(ctx context.Context, p tenancy.Principal, in In) (Out, uint64, error)) Operation[In, Out] {
 	t.rows[name] = row{name: name, function: f, run: func(ctx context.Context, p tenancy.Principal, body []byte) (Result, error) {
 		var in In
-		if err := wire.Unmarshal(body, &in); err != nil {
+		if err := peer.Unmarshal(body, &in); err != nil {
 			return Result{}, fmt.Errorf("decode %s: %w", name, err)
 		}
 		out, index, err := run(ctx, p, in)
 		if err != nil {
 			return Result{}, err
 		}
-		encoded, err := wire.Marshal(&out)
+		encoded, err := peer.Marshal(&out)
 		if err != nil {
 			return Result{}, fmt.Errorf("encode the answer of %s: %w", name, err)
 		}
@@ -127,7 +126,7 @@ func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, ou
 			err = t.config.Gate.Explain(err)
 		}
 	}()
-	body, err := wire.Marshal(in)
+	body, err := peer.Marshal(in)
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", name, err)
 	}
@@ -160,7 +159,7 @@ func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, ou
 	if err := t.config.Node.WaitApplied(ctx, result.Index); err != nil { // it was done, although this node cannot see it yet
 		return errors.Join(leader.ErrUnknownOutcome, err)
 	}
-	if err := wire.Unmarshal(result.Body, out); err != nil {
+	if err := peer.Unmarshal(result.Body, out); err != nil {
 		return fmt.Errorf("decode the answer of %s: %w", name, err)
 	}
 	return nil
@@ -220,7 +219,7 @@ func (t *Table) ask(ctx context.Context, node string, request *Request) (Result,
 // serve runs an operation for another node, after authorizing its key again.
 func (t *Table) serve(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
 	var request Request
-	if err := wire.Unmarshal(encoded, &request); err != nil {
+	if err := peer.Unmarshal(encoded, &request); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed operation: %v", err)
 	}
 	term := t.config.Leader.Term()
@@ -249,7 +248,7 @@ func (t *Table) serve(ctx context.Context, _ string, encoded []byte) ([]byte, er
 		result = Result{Refusal: t.config.Gate.Explain(err)}
 	}
 	result.audit.Changes = changes
-	return wire.Marshal(&result)
+	return peer.Marshal(&result)
 }
 
 // runFor authorizes and runs a request of another node.

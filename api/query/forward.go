@@ -17,7 +17,6 @@ import (
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -64,7 +63,7 @@ type HopMore struct {
 	Span string `msgpack:",omitempty"`
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (r *Hop) Extension() any { return &r.More }
 
 // permission returns the permission that the request names, or the zero Function if the plan determines it.
@@ -85,7 +84,7 @@ func encodeHop(ctx context.Context, r *statement.Run, id command.RequestID, term
 	if err != nil {
 		return nil, err
 	}
-	return wire.Marshal(&Hop{
+	return peer.Marshal(&Hop{
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
 		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: statement.Strong,
 		TimeoutMs: remaining(ctx).Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
@@ -256,7 +255,7 @@ func (e *Engine) deliverOutcome(r *statement.Run, outcome fsm.WatchOutcome, sink
 
 func decodeSummary(end []byte) (statement.Summary, error) {
 	var summary statement.Summary
-	if err := wire.Unmarshal(end, &summary); err != nil {
+	if err := peer.Unmarshal(end, &summary); err != nil {
 		return statement.Summary{}, fmt.Errorf("decode a peer's summary: %w", err)
 	}
 	return summary, nil

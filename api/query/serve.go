@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -23,7 +22,7 @@ func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.Serv
 	defer leave()
 	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
 		var request Hop
-		if err := wire.Unmarshal(encoded, &request); err != nil {
+		if err := peer.Unmarshal(encoded, &request); err != nil {
 			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed request: %v", err)
 		}
 		if term := e.leader.Term(); term == 0 || term != request.Term && !request.ID.IsZero() { // any leader may serve a read
@@ -36,10 +35,10 @@ func (e *Engine) serveCypher(ctx context.Context, from string, stream *peer.Serv
 			return nil, nil, leader.NotHere("leadership of term %d ended", request.Term)
 		}
 		if err != nil {
-			failure, err := wire.Marshal(e.Explain(err))
+			failure, err := peer.Marshal(e.Explain(err))
 			return nil, failure, err
 		}
-		end, err = wire.Marshal(&summary)
+		end, err = peer.Marshal(&summary)
 		return end, nil, err
 	})
 }

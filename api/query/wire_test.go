@@ -6,8 +6,8 @@ import (
 	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // The messages as the previous release has them.
@@ -58,9 +58,9 @@ func TestWire_ThePreviousReleaseUnderstands(t *testing.T) {
 		{"a query of the previous release", &hopBefore{Query: "q", ArrivedMs: 7}, &newHop},
 		{"a step of the previous release", &txHopBefore{Query: "q", TimeoutMs: 7}, &newStep},
 	} {
-		encoded, err := wire.Marshal(one.sent)
+		encoded, err := peer.Marshal(one.sent)
 		if err == nil {
-			err = wire.Unmarshal(encoded, one.received)
+			err = peer.Unmarshal(encoded, one.received)
 		}
 		if err != nil {
 			t.Errorf("%s: %v", one.name, err)

@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/peer"
 )
@@ -47,7 +46,7 @@ func (w *remoteWrites) remove(id command.RequestID, cause error) {
 // serveWithdraw handles methodWithdraw.
 func (w *remoteWrites) serveWithdraw(_ context.Context, _ string, request []byte) ([]byte, error) {
 	var id command.RequestID
-	if err := wire.Unmarshal(request, &id); err != nil {
+	if err := peer.Unmarshal(request, &id); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request: %v", err)
 	}
 	w.remove(id, running.ErrStopping)
@@ -56,7 +55,7 @@ func (w *remoteWrites) serveWithdraw(_ context.Context, _ string, request []byte
 
 // withdraw reports whether a node has heard that it should cancel a write.
 func (e *Engine) withdraw(node string, id command.RequestID) bool {
-	request, err := wire.Marshal(&id)
+	request, err := peer.Marshal(&id)
 	if err == nil {
 		_, err = e.node.Call(e.stopping.Patience(), node, methodWithdraw, request)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // headerReplayed marks a stored response.
@@ -97,7 +97,7 @@ func (c *call) claim(records *idempotency.Records) error {
 		return nil
 	}
 	var answer storedAnswer
-	if err := wire.Unmarshal(stored, &answer); err != nil {
+	if err := peer.Unmarshal(stored, &answer); err != nil {
 		return err
 	}
 	for name, value := range map[string]string{echo.HeaderContentType: answer.MediaType, echo.HeaderLocation: answer.Location, headerReplayed: "true"} {
@@ -153,7 +153,7 @@ func (r *responseRecorder) end(c *call, err error) {
 		r.claim.End(c.context, nil, nil)
 	default:
 		header := c.response.Header()
-		encoded, _ := wire.Marshal(&storedAnswer{c.response.Status, header.Get(echo.HeaderContentType), header.Get(echo.HeaderLocation), r.body}) // plain types
+		encoded, _ := peer.Marshal(&storedAnswer{c.response.Status, header.Get(echo.HeaderContentType), header.Get(echo.HeaderLocation), r.body}) // plain types
 		r.claim.End(c.context, encoded, nil)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/bind"
-	"github.com/hivellm/nexus/graph/editdistance"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // The codes of the warnings of Options.WarnOfUnknownNames.
@@ -102,7 +102,7 @@ func nearestName(g *graph.Graph, use bind.NameUse, steps *int) (nearest string) 
 		if !used || len(known) > min(len(name)+within, maxNearestBytes) || len(known) < len(name)-within {
 			continue
 		}
-		d, compared := editdistance.Bytes(lowered, appendLower(buffer, known), within)
+		d, compared := value.EditDistance(lowered, appendLower(buffer, known), within)
 		if *steps -= compared; d <= within {
 			nearest, within = known, d-1
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/hivellm/nexus/graph/editdistance"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 const (
@@ -137,7 +137,7 @@ func (d *distance) fillRow() int {
 		d.rows = append(d.rows, make([]int32, size-len(d.rows))...)
 		d.rows[size-1] = int32(d.most + 1)
 	}
-	return editdistance.FillRow(d.row(n), d.row(n-1), d.row(max(0, n-2)), d.last, d.word[:min(len(d.word), n+d.most)], max(0, n-d.most))
+	return value.FillEditRow(d.row(n), d.row(n-1), d.row(max(0, n-2)), d.last, d.word[:min(len(d.word), n+d.most)], max(0, n-d.most))
 }
 
 // Within reports whether at most some edits turn one text into the other.

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/hivellm/nexus/graph/editdistance"
+	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
@@ -60,7 +60,7 @@ func TestDistance_OfBytesEqualsTheWholeTable(t *testing.T) {
 	letters := rapid.StringMatching(`[abc]{0,7}|[ab]{62,67}`)
 	seed.Check(t, func(rt *rapid.T) {
 		a, b, limit := letters.Draw(rt, "a"), letters.Draw(rt, "b"), rapid.IntRange(0, 70).Draw(rt, "limit")
-		got, _ := editdistance.Bytes([]byte(a), []byte(b), limit)
+		got, _ := value.EditDistance([]byte(a), []byte(b), limit)
 		if want := plainDistance([]rune(a), []rune(b)); min(got, limit+1) != min(want, limit+1) {
 			rt.Fatalf("got %d, want %d", got, want)
 		}

@@ -9,11 +9,11 @@ import (
 	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -27,12 +27,12 @@ type ImportPiece struct {
 }
 
 // EncodeImportPiece returns the request body for a piece.
-func EncodeImportPiece(piece *ImportPiece) ([]byte, error) { return wire.Marshal(piece) }
+func EncodeImportPiece(piece *ImportPiece) ([]byte, error) { return peer.Marshal(piece) }
 
 // DecodeImportPiece decodes a request body.
 func DecodeImportPiece(encoded []byte) (*ImportPiece, error) {
 	piece := new(ImportPiece)
-	if err := wire.Unmarshal(encoded, piece); err != nil {
+	if err := peer.Unmarshal(encoded, piece); err != nil {
 		return nil, apierror.New(apierror.BadRequest, "The body is not a valid chunk of a database copy: %s", err)
 	}
 	return piece, nil

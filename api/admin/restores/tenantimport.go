@@ -13,10 +13,10 @@ import (
 	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/api/internal/cells"
 	"github.com/hivellm/nexus/api/operation"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -47,12 +47,12 @@ type TenantImport struct {
 func (r *TenantImport) DataOnly() bool { return !r.SameTenant && (r.Replace || !r.Into.IsZero()) }
 
 // EncodeTenantImport returns the body of a request.
-func EncodeTenantImport(r *TenantImport) ([]byte, error) { return wire.Marshal(r) }
+func EncodeTenantImport(r *TenantImport) ([]byte, error) { return peer.Marshal(r) }
 
 // DecodeTenantImport decodes the body of a request.
 func DecodeTenantImport(encoded []byte) (*TenantImport, error) {
 	r := new(TenantImport)
-	if err := wire.Unmarshal(encoded, r); err != nil {
+	if err := peer.Unmarshal(encoded, r); err != nil {
 		return nil, apierror.New(apierror.BadRequest, "The body is not a valid request to import a tenant: %s", err)
 	}
 	r.Named = r.Name != ""

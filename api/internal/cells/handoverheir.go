@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // parcel has a piece for an heir. Without an heir, it asks for one.
@@ -25,7 +25,7 @@ type receipt struct {
 
 // deliver passes a parcel to its heir in this cluster.
 func (c *Courier) deliver(ctx context.Context, p parcel) (r receipt, err error) {
-	encoded, err := wire.Marshal(&p)
+	encoded, err := peer.Marshal(&p)
 	switch {
 	case err != nil:
 		return r, err
@@ -37,7 +37,7 @@ func (c *Courier) deliver(ctx context.Context, p parcel) (r receipt, err error) 
 	if encoded, err = c.Node.Call(ctx, p.Heir, methodInherit, encoded); err != nil {
 		return r, err
 	}
-	return r, wire.Unmarshal(encoded, &r)
+	return r, peer.Unmarshal(encoded, &r)
 }
 
 // chooseHeir prefers the member that has most of the chain, and then the one with the most room.
@@ -90,24 +90,24 @@ func (c *Courier) serveCell(ctx context.Context, encoded Message) (Message, erro
 
 func courierAnswer(encoded []byte, handle func(parcel) (receipt, error)) ([]byte, error) {
 	var p parcel
-	if err := wire.Unmarshal(encoded, &p); err != nil {
+	if err := peer.Unmarshal(encoded, &p); err != nil {
 		return nil, err
 	}
 	r, err := handle(p)
 	if err != nil {
 		return nil, err
 	}
-	return wire.Marshal(&r)
+	return peer.Marshal(&r)
 }
 
 // deliverHome is deliver for a node of a drained cell.
 func (c *Courier) deliverHome(ctx context.Context, p parcel) (r receipt, err error) {
-	encoded, err := wire.Marshal(&p)
+	encoded, err := peer.Marshal(&p)
 	if err == nil {
 		encoded, err = c.Cells.SendAuditHome(ctx, encoded)
 	}
 	if err != nil {
 		return r, err
 	}
-	return r, wire.Unmarshal(encoded, &r)
+	return r, peer.Unmarshal(encoded, &r)
 }

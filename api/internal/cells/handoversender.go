@@ -11,10 +11,10 @@ import (
 
 	"github.com/hivellm/nexus/api/audit"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -208,7 +208,7 @@ func (c *Courier) serveFlush(ctx context.Context, _ string, _ []byte) ([]byte, e
 	if err != nil {
 		return nil, err
 	}
-	return wire.Marshal(&f)
+	return peer.Marshal(&f)
 }
 
 // flushCell has all nodes of a cell that is about to be removed send their last records. The heads include those of nodes that are

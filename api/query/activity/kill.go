@@ -14,7 +14,6 @@ import (
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/raft/survey"
@@ -56,7 +55,7 @@ func (m *Monitor) kill(ctx context.Context, id string, by killReason) error {
 	if !slices.ContainsFunc(m.node.Members(ctx), func(m survey.Member) bool { return m.ID == node }) {
 		return unknown
 	}
-	request, err := wire.Marshal(&number)
+	request, err := peer.Marshal(&number)
 	if err != nil {
 		return m.explainer.Explain(fmt.Errorf("encode a request to kill a query: %w", err))
 	}
@@ -65,7 +64,7 @@ func (m *Monitor) kill(ctx context.Context, id string, by killReason) error {
 	answer, err := m.node.Call(ctx, node, by.method, request)
 	var found bool
 	if err == nil {
-		err = wire.Unmarshal(answer, &found)
+		err = peer.Unmarshal(answer, &found)
 	}
 	switch {
 	case err != nil:
@@ -80,11 +79,11 @@ func (m *Monitor) kill(ctx context.Context, id string, by killReason) error {
 func (m *Monitor) registerKill(by killReason) {
 	m.node.HandleCall(by.method, tenancy.FunctionPeerQuery, func(_ context.Context, _ string, request []byte) ([]byte, error) {
 		var number uint64
-		if err := wire.Unmarshal(request, &number); err != nil {
+		if err := peer.Unmarshal(request, &number); err != nil {
 			return nil, peer.Refuse(peer.CodeRefused, "malformed request to kill a query: %v", err)
 		}
 		found := m.running.Kill(number, by.cause)
-		return wire.Marshal(&found)
+		return peer.Marshal(&found)
 	})
 }
 

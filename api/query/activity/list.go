@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/wire"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -47,7 +47,7 @@ func (l *queryList) EncodeMsgpack(e *msgpack.Encoder) error { return e.Encode(l.
 // DecodeMsgpack implements msgpack.CustomDecoder.
 func (l *queryList) DecodeMsgpack(d *msgpack.Decoder) error { return d.Decode(&l.queries) }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (l *queryList) Extension() any { return &l.more }
 
 // all returns the list, completed with the fields of the extension.
@@ -107,5 +107,5 @@ func (m *Monitor) listLocal() (own queryList) {
 
 func (m *Monitor) serveQueries(context.Context, string, []byte) ([]byte, error) {
 	own := m.listLocal()
-	return wire.Marshal(&own)
+	return peer.Marshal(&own)
 }

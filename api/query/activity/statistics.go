@@ -12,11 +12,11 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -96,21 +96,21 @@ func (s *Statistics) authorize(ctx context.Context, request statisticsRequest, p
 func serving[Answer any](local func(context.Context, statisticsRequest) (Answer, error)) func(context.Context, string, []byte) ([]byte, error) {
 	return func(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
 		var request statisticsRequest
-		if err := wire.Unmarshal(encoded, &request); err != nil {
+		if err := peer.Unmarshal(encoded, &request); err != nil {
 			return nil, err
 		}
 		answer, err := local(ctx, request)
 		if err != nil {
 			return nil, err
 		}
-		return wire.Marshal(answer)
+		return peer.Marshal(answer)
 	}
 }
 
 // gather sends a request to all nodes. missing names those that did not answer.
 func gather[Answer any](ctx context.Context, node *raft.Node, method string, request statisticsRequest,
 	local func(context.Context, statisticsRequest) (Answer, error)) (answers []Answer, missing []string, err error) {
-	encoded, err := wire.Marshal(&request)
+	encoded, err := peer.Marshal(&request)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -115,11 +114,11 @@ func (m *Monitor) askLeader(ctx context.Context, p tenancy.Principal, terminate 
 	}
 	ctx, cancel := context.WithTimeout(ctx, members.AskPatience)
 	defer cancel()
-	encoded, err := wire.Marshal(&transactionsRequest{p.KeyID(), p.AuthVersion(), terminate})
+	encoded, err := peer.Marshal(&transactionsRequest{p.KeyID(), p.AuthVersion(), terminate})
 	if err == nil {
 		encoded, err = m.node.Call(ctx, to.ID, methodTransactions, encoded)
 	}
-	if err != nil || wire.Unmarshal(encoded, &answer) != nil {
+	if err != nil || peer.Unmarshal(encoded, &answer) != nil {
 		return transactionsResponse{}
 	}
 	return answer
@@ -131,7 +130,7 @@ const maxListedBytes = peer.MaxFrameBytes / 4
 
 func (m *Monitor) serveTransactions(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
 	var request transactionsRequest
-	if err := wire.Unmarshal(encoded, &request); err != nil {
+	if err := peer.Unmarshal(encoded, &request); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request for transactions: %v", err)
 	}
 	p, err := m.gate.Forwarded(ctx, request.KeyID, request.AuthVersion)
@@ -141,7 +140,7 @@ func (m *Monitor) serveTransactions(ctx context.Context, _ string, encoded []byt
 	var answer transactionsResponse
 	if len(request.Terminate) > 0 {
 		answer.Ended = m.terminateLocal(p.KeyID(), request.Terminate)
-		return wire.Marshal(&answer)
+		return peer.Marshal(&answer)
 	}
 	list := append(m.localOfKey(p.KeyID()), m.replacementsOfOthers(p)...)
 	for _, q := range list {
@@ -154,7 +153,7 @@ func (m *Monitor) serveTransactions(ctx context.Context, _ string, encoded []byt
 		}
 		answer.Shown = append(answer.Shown, shown)
 	}
-	return wire.Marshal(&answer)
+	return peer.Marshal(&answer)
 }
 
 // truncate cuts text at the first character boundary at or after limit bytes, and marks the cut.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -20,7 +19,7 @@ type fileRequest struct{ Token, URL string }
 
 // pull copies a file from the origin to w.
 func (f *Files) pull(ctx context.Context, url string, w io.Writer) error {
-	request, err := wire.Marshal(&fileRequest{f.origin.Token, url})
+	request, err := peer.Marshal(&fileRequest{f.origin.Token, url})
 	if err != nil {
 		return fmt.Errorf("encode a request for a file: %w", err)
 	}
@@ -63,7 +62,7 @@ func (w chunkWriter) Write(chunk []byte) (int, error) { return len(chunk), w.sin
 func (s *Store) serveFile(ctx context.Context, _ string, stream *peer.ServerStream) error {
 	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
 		var request fileRequest
-		if err := wire.Unmarshal(encoded, &request); err != nil {
+		if err := peer.Unmarshal(encoded, &request); err != nil {
 			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed request for a file: %v", err)
 		}
 		files, found := s.offered.Load(request.Token)
@@ -72,7 +71,7 @@ func (s *Store) serveFile(ctx context.Context, _ string, stream *peer.ServerStre
 		}
 		file := files.(*Files).stage(ctx, request.URL)
 		if file.err != nil {
-			failure, err = wire.Marshal(s.explainer.Explain(file.err))
+			failure, err = peer.Marshal(s.explainer.Explain(file.err))
 			return nil, failure, err
 		}
 		content := io.NewSectionReader(file.text, 0, file.text.Size())

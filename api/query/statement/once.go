@@ -12,10 +12,10 @@ import (
 
 	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/raft/peer"
 )
 
 // RowsNotKept accompanies the replay of a result that was too large for its idempotency record.
@@ -60,7 +60,7 @@ type storedResult struct {
 
 func replay(stored []byte, uploads loadcsv.Uploads, files *uploadDigest, sink Sink) (Summary, error) {
 	var result storedResult
-	if err := wire.Unmarshal(stored, &result); err != nil {
+	if err := peer.Unmarshal(stored, &result); err != nil {
 		return Summary{}, err
 	}
 	for uploads != nil && files.bytes <= result.FileBytes {
@@ -117,10 +117,10 @@ func (r *resultRecorder) Row(encoded []byte) error {
 
 func (r *resultRecorder) encode() []byte {
 	r.result.Summary.Plan = nil
-	encoded, _ := wire.Marshal(&r.result) // nodes send each other the same types
+	encoded, _ := peer.Marshal(&r.result) // nodes send each other the same types
 	if max(r.bytes, len(encoded)) > idempotency.MaxResponseBytes {
 		r.result.Rows, r.result.RowsLost = nil, true
-		encoded, _ = wire.Marshal(&r.result)
+		encoded, _ = peer.Marshal(&r.result)
 	}
 	return encoded
 }

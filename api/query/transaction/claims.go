@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"sync"
 
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 )
 
@@ -67,8 +66,8 @@ func (c *claims) released(asked []claim) (gone []claim) {
 // serve handles methodClaims.
 func (c *claims) serve(_ context.Context, _ string, encoded []byte) ([]byte, error) {
 	var asked []claim
-	if err := wire.Unmarshal(encoded, &asked); err != nil {
+	if err := peer.Unmarshal(encoded, &asked); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed list of transactions: %v", err)
 	}
-	return wire.Marshal(c.released(asked))
+	return peer.Marshal(c.released(asked))
 }

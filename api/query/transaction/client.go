@@ -15,7 +15,6 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
@@ -35,7 +34,7 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 	ctx, onLeader := phase.Enter(ctx, phase.Leader)
 	defer onLeader.End()
 	step.KeyID, step.AuthVersion, step.More.Span = p.KeyID(), p.AuthVersion(), lifecycle.TraceParentOf(ctx)
-	request, err := wire.Marshal(&step)
+	request, err := peer.Marshal(&step)
 	if err != nil {
 		return stepResponse{}, fmt.Errorf("encode a transaction step: %w", err)
 	}
@@ -50,7 +49,7 @@ func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Pr
 		return stepResponse{}, err
 	}
 	var response stepResponse
-	if err := wire.Unmarshal(end, &response); err != nil {
+	if err := peer.Unmarshal(end, &response); err != nil {
 		return stepResponse{}, fmt.Errorf("decode the response to a transaction step: %w", err)
 	}
 	return response, nil

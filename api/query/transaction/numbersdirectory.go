@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/tx"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
@@ -130,7 +129,7 @@ func (d *Numbers) ask(ctx context.Context, p tenancy.Principal, q request) (resp
 // serve answers another node, after authorizing its key again.
 func (d *Numbers) serve(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
 	var q request
-	if err := wire.Unmarshal(encoded, &q); err != nil {
+	if err := peer.Unmarshal(encoded, &q); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request for a transaction's number: %v", err)
 	}
 	term := d.leader.Term()
@@ -148,7 +147,7 @@ func (d *Numbers) serve(ctx context.Context, _ string, encoded []byte) ([]byte, 
 	if err != nil {
 		r.Err = d.gate.Explain(err)
 	}
-	return wire.Marshal(&r)
+	return peer.Marshal(&r)
 }
 
 // answer answers a request on this node, which leads term.

@@ -18,7 +18,6 @@ import (
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/tx"
-	"github.com/hivellm/nexus/api/wire"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -42,7 +41,7 @@ func (s *server) serve(ctx context.Context, from string, stream *peer.ServerStre
 	defer s.group.Begin()()
 	return forward.Serve(stream, func(encoded []byte, sink forward.Sink) (end, failure []byte, err error) {
 		var step TxHop
-		if err := wire.Unmarshal(encoded, &step); err != nil {
+		if err := peer.Unmarshal(encoded, &step); err != nil {
 			return nil, nil, peer.Refuse(peer.CodeRefused, "malformed transaction step: %v", err)
 		}
 		ctx, endSpan := lifecycle.ResumeTrace(ctx, s.tracer, step.More.Span)
@@ -53,10 +52,10 @@ func (s *server) serve(ctx context.Context, from string, stream *peer.ServerStre
 		case (step.Step == StepBegin || step.Step == StepFirst) && errors.Is(err, leader.ErrNotTaken):
 			return nil, nil, leader.NotHere("this node does not lead term %d", step.Term)
 		case err != nil:
-			failure, err := wire.Marshal(s.explainer.Explain(err))
+			failure, err := peer.Marshal(s.explainer.Explain(err))
 			return nil, failure, err
 		}
-		end, err = wire.Marshal(&response)
+		end, err = peer.Marshal(&response)
 		return end, nil, err
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/hivellm/nexus/graph/editdistance"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // maxSuggestions bounds the alternatives in one error message.
@@ -113,7 +113,7 @@ func closest(word string, names []string) (matches []string) {
 	word = strings.ToLower(word)
 	best := min(2, (len(word)+1)/3)
 	for _, name := range names {
-		switch distance, _ := editdistance.Bytes([]byte(word), []byte(name), best); {
+		switch distance, _ := value.EditDistance([]byte(word), []byte(name), best); {
 		case distance < best:
 			best, matches = distance, []string{name}
 		case distance == best:

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/exec"
 	"github.com/hivellm/nexus/tenancy"
@@ -21,8 +21,8 @@ type backedNode struct{ node *Node }
 func (b backedNode) ID() string      { return b.node.raft.Self().ID }
 func (b backedNode) Applied() uint64 { return b.node.machine.Applied() }
 
-func (b backedNode) History() catalog.History {
-	return catalog.History{ClusterID: b.node.machine.ClusterID(), Epoch: b.node.machine.Epoch()}
+func (b backedNode) History() storage.History {
+	return storage.History{ClusterID: b.node.machine.ClusterID(), Epoch: b.node.machine.Epoch()}
 }
 
 func (b backedNode) OperatorKeyTimes() (times []int64) {

@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/graph/cypher/library"
-	"github.com/hivellm/nexus/graph/editdistance"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
@@ -111,7 +111,7 @@ func nearestFunction(name string) (hint string) {
 	wanted, within := []byte(strings.ToLower(name)), min(len(name)/4, 2)
 	consider := func(known string) {
 		if within > 0 && len(known) >= len(wanted)-within {
-			if d, _ := editdistance.Bytes(wanted, []byte(strings.ToLower(known)), within); d <= within {
+			if d, _ := value.EditDistance(wanted, []byte(strings.ToLower(known)), within); d <= within {
 				hint, within = "did you mean "+known+"()?", d-1
 			}
 		}

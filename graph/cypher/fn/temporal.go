@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/graph/cypher/internal/datepattern"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -64,10 +63,10 @@ func byPattern(c *Context, kind value.Kind, text value.Value, pattern string) (v
 	if text.Kind() != value.KindString {
 		return value.Null, fault(TypeError, InvalidArgumentValue, "a pattern can only read a STRING, found %s", text.Kind())
 	}
-	if err := c.Charge(patternByteBytes * min(len(pattern), datepattern.MaxPatternBytes)); err != nil {
+	if err := c.Charge(patternByteBytes * min(len(pattern), maxDatePatternBytes)); err != nil {
 		return value.Null, err
 	}
-	return temporalFrom(text)(datepattern.Parse(kind, text.Str(), pattern))
+	return temporalFrom(text)(parseByPattern(kind, text.Str(), pattern))
 }
 
 // temporalFrom is temporal for a constructor. Neo4j has a code of its own for a text that it cannot read.

@@ -3,7 +3,7 @@ package parse
 import (
 	"strings"
 
-	"github.com/hivellm/nexus/graph/editdistance"
+	"github.com/hivellm/nexus/graph/value"
 )
 
 // clauseWords are the keywords that can start or continue a clause; a misspelt name is compared with them.
@@ -31,7 +31,7 @@ func (p *parser) hint(t token, candidates []keyword) string {
 	}
 	best, distance := notKeyword, 3
 	for _, candidate := range candidates {
-		if d, _ := editdistance.Bytes([]byte(word), []byte(keywordWords[candidate]), distance-1); d < distance && (d == 1 || word[0] == keywordWords[candidate][0]) {
+		if d, _ := value.EditDistance([]byte(word), []byte(keywordWords[candidate]), distance-1); d < distance && (d == 1 || word[0] == keywordWords[candidate][0]) {
 			best, distance = candidate, d
 		}
 	}

@@ -36,7 +36,6 @@ var layers = map[string]int{
 	"api/types":    -2,
 
 	"graph/internal/recordkey": 0,
-	"graph/editdistance":       0,
 	"graph/phase":              0,
 	"raft/files":               0,
 }

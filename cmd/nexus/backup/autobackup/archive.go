@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 )
 
 const (
 	// headLifetime is the age from which a head shows that nobody archives.
-	headLifetime = catalog.ArchiveInterval + pollEvery
+	headLifetime = storage.ArchiveInterval + pollEvery
 	// auditEvery is how often the segments since the last backup are listed, to find those that were deleted.
 	auditEvery = 10 * time.Minute
 )
@@ -21,7 +21,7 @@ const (
 // append, so each backup.Batch becomes an object; backup.Archiver appends the same batches to files, on every node.
 type archiver struct {
 	*Keeper
-	log catalog.Log
+	log storage.Log
 
 	standby   standby
 	active    bool // this node archives
@@ -32,7 +32,7 @@ type archiver struct {
 	// The target has the entries from from to stored, and batch has those that follow. They are valid unless audited is zero.
 	from, stored uint64
 	batch        backup.Batch
-	key          catalog.Key
+	key          storage.Key
 	audited      time.Time
 	auditedFor   time.Time // the newest backup's time then
 }
@@ -49,7 +49,7 @@ func (a *archiver) run(ctx context.Context) {
 			err = a.round(ctx)
 			a.nextRound = began.Add(pollEvery - tick/2) // half a tick early, so that no tick is just missed
 			if err == nil && !a.audited.IsZero() {
-				a.nextRound = began.Add(catalog.ArchiveInterval - tick/2)
+				a.nextRound = began.Add(storage.ArchiveInterval - tick/2)
 			}
 		case !a.audited.IsZero() && !a.failing: // so that a busy log need not be kept for a whole interval
 			err = a.collect(ctx)
@@ -134,7 +134,7 @@ func (a *archiver) audit(ctx context.Context, v view) error {
 		a.batch = backup.Batch{}
 	}
 	if !listing.Keys[a.key.ID] {
-		a.key = catalog.Key{}
+		a.key = storage.Key{}
 	}
 	a.from, a.stored, a.audited, a.auditedFor = from, stored, time.Now(), v.newest.Time
 	return nil
@@ -155,7 +155,7 @@ func (a *archiver) publish(ctx context.Context, patience time.Duration) error {
 	if err := a.upload(ctx); err != nil {
 		return err
 	}
-	head := catalog.Head{Node: a.config.Node.ID(), From: a.from, Index: a.stored, Time: now.UTC().Truncate(time.Millisecond), Written: time.Now().UTC()}
+	head := storage.Head{Node: a.config.Node.ID(), From: a.from, Index: a.stored, Time: now.UTC().Truncate(time.Millisecond), Written: time.Now().UTC()}
 	if !confirmed || a.stored < applied { // there may be later writes than these, so the time must not advance
 		if a.stored <= before.Index {
 			return nil
@@ -179,7 +179,7 @@ func (a *archiver) collect(ctx context.Context) error {
 		if err != nil || oldest == 0 || next > last {
 			return err
 		}
-		if oldest > next || a.batch.Size() >= catalog.SegmentBytes {
+		if oldest > next || a.batch.Size() >= storage.SegmentBytes {
 			if err := a.upload(ctx); err != nil {
 				return err
 			}
@@ -192,7 +192,7 @@ func (a *archiver) collect(ctx context.Context) error {
 			continue
 		}
 		err = a.config.Node.Entries(next, last, func(entry *fsm.Entry) error {
-			if a.batch.Add(entry); a.batch.Size() >= catalog.SegmentBytes {
+			if a.batch.Add(entry); a.batch.Size() >= storage.SegmentBytes {
 				return errBatchFull
 			}
 			return ctx.Err()

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 // scheduler takes the backups that fall to its node.
 type scheduler struct {
 	*Keeper
-	log catalog.Log
+	log storage.Log
 
 	listedAt  time.Time
 	notBefore time.Time // of the next listing for a backup that is due
@@ -141,8 +141,8 @@ func (s *scheduler) list(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var newest catalog.Backup
-	for _, b := range catalog.Backups(listing) {
+	var newest storage.Backup
+	for _, b := range storage.Backups(listing) {
 		if b.History == s.log.History && time.Until(b.Time) < maxSkew {
 			newest = b
 		}
@@ -187,10 +187,10 @@ func (s *scheduler) takeUnlessPreceded(ctx context.Context) (taken bool, err err
 func (s *scheduler) take(ctx context.Context, tag string) error {
 	began := time.Now()
 	s.config.Logger.Info("backup started", "target", s.config.Store.Path(""))
-	var made catalog.Backup
+	var made storage.Backup
 	err := s.config.Node.Backup(ctx, func(h backup.Header, write func(io.Writer) error) error {
-		made = catalog.Backup{History: s.log.History, Time: h.Time, Index: h.Index, KeyTag: tag}
-		return s.config.Store.Put(ctx, made.Name(), func(out io.Writer) error { return catalog.Encrypt(out, s.config.Recipients, write) })
+		made = storage.Backup{History: s.log.History, Time: h.Time, Index: h.Index, KeyTag: tag}
+		return s.config.Store.Put(ctx, made.Name(), func(out io.Writer) error { return storage.Encrypt(out, s.config.Recipients, write) })
 	})
 	if err != nil {
 		return fmt.Errorf("take a backup: %w", err)
@@ -201,7 +201,7 @@ func (s *scheduler) take(ctx context.Context, tag string) error {
 }
 
 func (s *scheduler) renewClaim(ctx context.Context) error {
-	return s.log.SetClaim(ctx, catalog.Claim{Node: s.config.Node.ID(), Time: time.Now()})
+	return s.log.SetClaim(ctx, storage.Claim{Node: s.config.Node.ID(), Time: time.Now()})
 }
 
 // holdClaim renews this node's claim until release is called.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/hivellm/nexus/api/backup"
 	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 )
@@ -35,7 +34,7 @@ const (
 type Node interface {
 	ID() string
 	// History has no cluster id until the node belongs to a cluster.
-	History() catalog.History
+	History() storage.History
 	// OperatorKeyTimes returns when the operator keys were created, in order. Those keys are never deleted.
 	OperatorKeyTimes() []int64
 	// Rank is 0 for the leader. The other nodes have different ranks from 1 on.
@@ -60,7 +59,7 @@ type Config struct {
 	// Retention is how far back a restore can go.
 	Retention time.Duration
 	Archive   bool
-	// Recipients are empty for no encryption. KeyTag returns their catalog.Backup.KeyTag, and may be slow.
+	// Recipients are empty for no encryption. KeyTag returns their storage.Backup.KeyTag, and may be slow.
 	Recipients []age.Recipient
 	KeyTag     func(clusterID string) (string, error)
 	Logger     *slog.Logger
@@ -78,8 +77,8 @@ type Keeper struct {
 // view is what a node last saw of the target.
 type view struct {
 	listed                          bool           // newest is known
-	newest                          catalog.Backup // of this history; zero for none
-	head                            catalog.Head
+	newest                          storage.Backup // of this history; zero for none
+	head                            storage.Head
 	uploaded                        uint64 // the last entry that this node has put into the target
 	ahead                           uint64 // an index that the target had before the cluster did; 0 for none
 	backupErr, archiveErr, pruneErr error
@@ -95,7 +94,7 @@ func (k *Keeper) Run(ctx context.Context) {
 			return
 		}
 	}
-	log := catalog.Log{Store: k.config.Store, History: k.config.Node.History()}
+	log := storage.Log{Store: k.config.Store, History: k.config.Node.History()}
 	var loops sync.WaitGroup
 	defer loops.Wait()
 	if k.config.Archive {

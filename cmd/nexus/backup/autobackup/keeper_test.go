@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 func TestKeeper_OneNodeTakesEachBackup(t *testing.T) {
@@ -27,7 +27,7 @@ func TestKeeper_OneNodeTakesEachBackup(t *testing.T) {
 					w.Errorf("%s is not encrypted", name)
 				}
 			}
-			if rounds := int(131 * time.Minute / catalog.ArchiveInterval); w.puts > rounds+100 || keys != 1 {
+			if rounds := int(131 * time.Minute / storage.ArchiveInterval); w.puts > rounds+100 || keys != 1 {
 				w.Errorf("%d writes in %d rounds, with %d keys", w.puts, rounds, keys)
 			}
 		})
@@ -199,15 +199,15 @@ func TestPrune_KeepsTheRetentionAndWhatIsNotItsOwn(t *testing.T) {
 		c.Retention, c.Schedule = 25*time.Minute, func(last time.Time) time.Time { return last.Add(10 * time.Minute) }
 	}
 	inWorld(t, change, func(w *world) {
-		old := func(h catalog.History, age time.Duration) string {
-			return catalog.Backup{History: h, Time: time.Now().Add(-age * time.Hour), Index: 1}.Name()
+		old := func(h storage.History, age time.Duration) string {
+			return storage.Backup{History: h, Time: time.Now().Add(-age * time.Hour), Index: 1}.Name()
 		}
-		other, earlier, later := catalog.History{ClusterID: "c", Epoch: 1}, catalog.History{ClusterID: "c-1"}, catalog.History{ClusterID: "c-1", Epoch: 2}
+		other, earlier, later := storage.History{ClusterID: "c", Epoch: 1}, storage.History{ClusterID: "c-1"}, storage.History{ClusterID: "c-1", Epoch: 2}
 		const segment = "/00000000000000000002-00000000000000000001-plain.nxs"
 		foreign := []string{
 			old(other, 9), other.Dir() + segment, old(later, 9), later.Dir() + segment, "19990101T000000.000Z-full.nxb", "notes.txt",
 			old(history, 9) + ".copy", history.Dir() + "/00000000000000000001-n1.nxl",
-			old(earlier, 5), time.Now().UTC().Add(-4*time.Hour).Format(catalog.NameTime) + "-incremental.nxb",
+			old(earlier, 5), time.Now().UTC().Add(-4*time.Hour).Format(storage.NameTime) + "-incremental.nxb",
 		}
 		expired := []string{old(earlier, 8), earlier.Dir() + segment, earlier.Dir() + "/head.json"}
 		w.set(func() {
@@ -234,7 +234,7 @@ func TestPrune_KeepsTheRetentionAndWhatIsNotItsOwn(t *testing.T) {
 func TestPrune_KeepsTwoBackupsWhateverTheirAge(t *testing.T) {
 	inWorld(t, func(c *Config) { c.Retention, c.Archive = time.Second, false }, func(w *world) {
 		w.set(func() { // from a wrong clock: it neither delays backups nor counts
-			w.files[catalog.Backup{History: history, Time: time.Now().AddDate(1, 0, 0), Index: 1}.Name()] = []byte("backup")
+			w.files[storage.Backup{History: history, Time: time.Now().AddDate(1, 0, 0), Index: 1}.Name()] = []byte("backup")
 		})
 		time.Sleep(3*time.Hour + time.Minute)
 		w.wantBackups(3)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 // A cluster that has lost its data may come back with its old id, empty or from a copy of its disks. The target then holds
@@ -23,7 +23,7 @@ func (s *scheduler) checkOwner(ctx context.Context) error {
 	case err != nil || len(own) == 0:
 		return err
 	case owner.FoundedMs == 0:
-		return s.log.SetOwner(ctx, catalog.Owner{FoundedMs: own[0]})
+		return s.log.SetOwner(ctx, storage.Owner{FoundedMs: own[0]})
 	case !slices.Contains(own, owner.FoundedMs):
 		return errRefounded
 	}

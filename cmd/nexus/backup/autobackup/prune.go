@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
@@ -30,7 +29,7 @@ func (s *scheduler) prune(ctx context.Context) error {
 		return err
 	}
 	cutoff := s.config.Node.SettledTime().Add(-s.config.Retention)
-	kept, expired := splitByRetention(catalog.Backups(listing), s.log.History, cutoff)
+	kept, expired := splitByRetention(storage.Backups(listing), s.log.History, cutoff)
 	bases := possibleBases(listing)
 	for i, b := range expired {
 		if bases[b.Name()] {
@@ -44,20 +43,20 @@ func (s *scheduler) prune(ctx context.Context) error {
 		}
 	}
 	for _, entry := range listing {
-		if h, ok := catalog.ParseDir(entry.Name); ok && entry.IsDir && precedesOrIs(h, s.log.History) {
+		if h, ok := storage.ParseDir(entry.Name); ok && entry.IsDir && precedesOrIs(h, s.log.History) {
 			err = errors.Join(err, s.pruneLog(ctx, h, kept, cutoff))
 		}
 	}
 	return errors.Join(err, s.sweep(ctx))
 }
 
-func precedesOrIs(h, own catalog.History) bool {
+func precedesOrIs(h, own storage.History) bool {
 	return h.ClusterID == own.ClusterID && h.Epoch <= own.Epoch
 }
 
 // splitByRetention sorts the backups of a cluster, which are the oldest first. A restore to the cutoff starts from the last
 // backup before it, so that one is kept too.
-func splitByRetention(backups []catalog.Backup, own catalog.History, cutoff time.Time) (kept, expired []catalog.Backup) {
+func splitByRetention(backups []storage.Backup, own storage.History, cutoff time.Time) (kept, expired []storage.Backup) {
 	counted, covered := 0, false
 	for _, b := range slices.Backward(backups) {
 		switch {
@@ -83,15 +82,15 @@ func possibleBases(listing []storage.Entry) map[string]bool {
 		if strings.HasSuffix(entry.Name, "-incremental.nxb") {
 			bases[previous] = true
 		}
-		if _, scheduled := catalog.ParseBackup(entry.Name); scheduled || strings.HasSuffix(entry.Name, "-full.nxb") {
+		if _, scheduled := storage.ParseBackup(entry.Name); scheduled || strings.HasSuffix(entry.Name, "-full.nxb") {
 			previous = entry.Name
 		}
 	}
 	return bases
 }
 
-func (s *scheduler) pruneLog(ctx context.Context, h catalog.History, kept []catalog.Backup, cutoff time.Time) error {
-	log, needed := catalog.Log{Store: s.config.Store, History: h}, uint64(math.MaxUint64)
+func (s *scheduler) pruneLog(ctx context.Context, h storage.History, kept []storage.Backup, cutoff time.Time) error {
+	log, needed := storage.Log{Store: s.config.Store, History: h}, uint64(math.MaxUint64)
 	for _, b := range kept {
 		if b.History == h {
 			needed = min(needed, b.Index)
@@ -142,7 +141,7 @@ func (s *scheduler) sweep(ctx context.Context) error {
 	newest := s.view().newest
 	return errors.Join(
 		s.config.Store.Sweep(ctx, "", func(name string, _ time.Time) bool {
-			b, ok := catalog.ParseBackup(name)
+			b, ok := storage.ParseBackup(name)
 			return ok && precedesOrIs(b.History, s.log.History) && b.Time.Before(newest.Time)
 		}),
 		s.config.Store.Sweep(ctx, s.log.Dir(), func(_ string, began time.Time) bool { return time.Since(began) > abandonedAfter }),

@@ -19,12 +19,11 @@ import (
 	"filippo.io/age"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 )
 
-var history = catalog.History{ClusterID: "c-1", Epoch: 1}
+var history = storage.History{ClusterID: "c-1", Epoch: 1}
 
 // world is a cluster of three and its target, in virtual time.
 type world struct {
@@ -101,14 +100,14 @@ func (w *world) write(d time.Duration) {
 	}
 }
 
-func (w *world) log() catalog.Log { return catalog.Log{Store: &node{world: w}, History: history} }
+func (w *world) log() storage.Log { return storage.Log{Store: &node{world: w}, History: history} }
 
-func (w *world) backups() []catalog.Backup {
+func (w *world) backups() []storage.Backup {
 	listing, _ := w.log().Store.List(w.Context(), "", "")
-	return slices.DeleteFunc(catalog.Backups(listing), func(b catalog.Backup) bool { return b.History != history })
+	return slices.DeleteFunc(storage.Backups(listing), func(b storage.Backup) bool { return b.History != history })
 }
 
-func (w *world) wantBackups(count int) []catalog.Backup {
+func (w *world) wantBackups(count int) []storage.Backup {
 	w.Helper()
 	backups := w.backups()
 	if len(backups) != count {
@@ -118,10 +117,10 @@ func (w *world) wantBackups(count int) []catalog.Backup {
 }
 
 // wantLogAfter waits for the archive, and checks that it has every entry after a backup and that the nodes say so.
-func (w *world) wantLogAfter(b catalog.Backup, nodes ...*node) {
+func (w *world) wantLogAfter(b storage.Backup, nodes ...*node) {
 	w.Helper()
 	now := time.Now()
-	time.Sleep(catalog.ArchiveInterval + 2*pollEvery)
+	time.Sleep(storage.ArchiveInterval + 2*pollEvery)
 	last := b.Index
 	reader, err := w.log().NewReader(w.Context(), last, []age.Identity{w.identity})
 	if reader != nil {
@@ -171,7 +170,7 @@ func locked[T any](n *node, field *T) T {
 }
 
 func (n *node) ID() string                  { return fmt.Sprint(n.number) }
-func (n *node) History() catalog.History    { return history }
+func (n *node) History() storage.History    { return history }
 func (n *node) Applied() uint64             { return locked(n, &n.applied) }
 func (n *node) FirstIndex() (uint64, error) { return locked(n, &n.oldest), nil }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
@@ -18,7 +17,7 @@ import (
 // ErrNoArchive is returned for a source with a moment but no archived log.
 var ErrNoArchive = errors.New("without the archived log, only the moment of a backup can be restored")
 
-// archivedLog is a backup.Archive or a *catalog.Reader.
+// archivedLog is a backup.Archive or a *storage.ArchiveReader.
 type archivedLog interface {
 	Entries(after uint64, visit func(*fsm.Entry) error) error
 	Starts() ([]uint64, error)
@@ -26,7 +25,7 @@ type archivedLog interface {
 
 // origin is the state that an archive continues.
 type origin struct {
-	catalog.History
+	storage.History
 	index uint64
 	time  time.Time
 	// tenant is set for an export.
@@ -34,11 +33,11 @@ type origin struct {
 }
 
 func originOf(h backup.Header) origin {
-	return origin{catalog.History{ClusterID: h.ClusterID, Epoch: h.Epoch}, h.Index, h.Time, h.Tenant}
+	return origin{storage.History{ClusterID: h.ClusterID, Epoch: h.Epoch}, h.Index, h.Time, h.Tenant}
 }
 
 func (i *Image) origin() origin {
-	return origin{catalog.History{ClusterID: i.ClusterID(), Epoch: i.Epoch()}, i.Applied(), i.Time, i.Tenant}
+	return origin{storage.History{ClusterID: i.ClusterID(), Epoch: i.Epoch()}, i.Applied(), i.Time, i.Tenant}
 }
 
 // bounded reports whether the archive is to be applied only up to some point.
@@ -61,7 +60,7 @@ func (s Source) checkMoment() error {
 }
 
 func isHistory(entry storage.Entry) bool {
-	_, ok := catalog.ParseDir(entry.Name)
+	_, ok := storage.ParseDir(entry.Name)
 	return ok && entry.IsDir
 }
 
@@ -108,7 +107,7 @@ func (o origin) namedArchive(source Source, after uint64) (archivedLog, error) {
 }
 
 func (o origin) targetArchive(f folder, after uint64) (archivedLog, error) {
-	reader, err := catalog.Log{Store: f.store, History: o.History}.NewReader(f.ctx, after, f.vault.identities)
+	reader, err := storage.Log{Store: f.store, History: o.History}.NewReader(f.ctx, after, f.vault.identities)
 	if reader == nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"filippo.io/age"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -23,9 +22,9 @@ type testTarget struct {
 	*testCluster
 	dir    string
 	vault  Vault
-	log    catalog.Log
-	key    catalog.Key
-	backup catalog.Backup
+	log    storage.Log
+	key    storage.Key
+	backup storage.Backup
 }
 
 func newTestTarget(t *testing.T) *testTarget {
@@ -37,11 +36,11 @@ func newTestTarget(t *testing.T) *testTarget {
 	mustSucceed(t, err)
 	g.log.Store, err = storage.Open(g.dir, storage.Options{})
 	mustSucceed(t, err)
-	g.log.History = catalog.History{ClusterID: g.machine.ClusterID()}
+	g.log.History = storage.History{ClusterID: g.machine.ClusterID()}
 	g.key, err = g.log.NewKey(t.Context(), g.vault.Recipients())
 	mustSucceed(t, err)
 	g.addTenants(1)
-	g.backup = catalog.Backup{History: g.log.History, Time: g.now, Index: g.machine.Applied()}
+	g.backup = storage.Backup{History: g.log.History, Time: g.now, Index: g.machine.Applied()}
 	mustSucceed(t, g.log.Store.Put(t.Context(), g.backup.Name(), func(out io.Writer) error {
 		return backup.Write(out, g.machine.Machine, tenancy.ID{}, func() time.Time { return g.now })
 	}))
@@ -50,7 +49,7 @@ func newTestTarget(t *testing.T) *testTarget {
 		g.addTenants(1)
 		g.archive(g.machine.Applied(), g.machine.Applied())
 	}
-	mustSucceed(t, g.log.SetHead(t.Context(), catalog.Head{From: 1, Index: g.machine.Applied(), Time: g.second(60)}))
+	mustSucceed(t, g.log.SetHead(t.Context(), storage.Head{From: 1, Index: g.machine.Applied(), Time: g.second(60)}))
 	return g
 }
 
@@ -141,14 +140,14 @@ func TestOpen_NeverSkipsAGapInATarget(t *testing.T) {
 
 func TestOpen_DoesNotGuessBetweenClusters(t *testing.T) {
 	g := newTestTarget(t)
-	other := catalog.Log{Store: g.log.Store, History: catalog.History{ClusterID: "other"}}
+	other := storage.Log{Store: g.log.Store, History: storage.History{ClusterID: "other"}}
 	add := func(second time.Duration) {
-		name := catalog.Backup{History: other.History, Time: g.second(second), Index: 1}.Name()
+		name := storage.Backup{History: other.History, Time: g.second(second), Index: 1}.Name()
 		mustSucceed(t, storage.WriteFile(t.Context(), g.log.Store, name, []byte("never opened")))
 	}
 	add(-10)
 	g.want(4, 60, nil) // it has succeeded the other
-	mustSucceed(t, other.SetHead(t.Context(), catalog.Head{Index: 1, Time: g.second(5)}))
+	mustSucceed(t, other.SetHead(t.Context(), storage.Head{Index: 1, Time: g.second(5)}))
 	g.refused("--cluster-id", nil)
 	add(10)
 	g.refused("--cluster-id", nil)
@@ -165,10 +164,10 @@ func TestBase_IsNeverAScheduledBackup(t *testing.T) {
 // A node without a leader uploads its last entries, but cannot advance the head's time.
 func TestOpen_TellsAnUnconfirmedHeadFromAWrongClock(t *testing.T) {
 	g := newTestTarget(t)
-	mustSucceed(t, g.log.SetHead(t.Context(), catalog.Head{From: 1, Index: 5, Time: g.second(0), Written: g.second(9)}))
+	mustSucceed(t, g.log.SetHead(t.Context(), storage.Head{From: 1, Index: 5, Time: g.second(0), Written: g.second(9)}))
 	g.want(3, 2, func(s *Source) { s.Moment = g.second(2) })
 	g.refused("the archive ends at", func(s *Source) { s.Moment = g.second(5) })
-	mustSucceed(t, g.log.SetHead(t.Context(), catalog.Head{From: 1, Index: 5, Time: g.second(0), Written: g.second(0)}))
+	mustSucceed(t, g.log.SetHead(t.Context(), storage.Head{From: 1, Index: 5, Time: g.second(0), Written: g.second(0)}))
 	g.refused("is ambiguous", func(s *Source) { s.Moment = g.second(2) })
 }
 
@@ -179,7 +178,7 @@ func TestOpen_IsNotCutShortByAWrongClock(t *testing.T) {
 		g.addTenants(1)
 	}
 	g.archive(6, 9)
-	mustSucceed(t, g.log.SetHead(t.Context(), catalog.Head{From: 1, Index: 9, Time: g.second(60)}))
+	mustSucceed(t, g.log.SetHead(t.Context(), storage.Head{From: 1, Index: 9, Time: g.second(60)}))
 	if warning := g.want(7, 30, func(s *Source) { s.Moment = g.second(30) }); !strings.Contains(warning, "entries 6 to 6") {
 		t.Errorf("warned %q", warning)
 	}

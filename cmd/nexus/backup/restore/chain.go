@@ -9,7 +9,6 @@ import (
 	"os"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
@@ -47,7 +46,7 @@ func (c *chain) read() error {
 // choice says whether a backup will do.
 type choice func(origin) bool
 
-func (fits choice) mayFit(b catalog.Backup) bool {
+func (fits choice) mayFit(b storage.Backup) bool {
 	return fits(origin{History: b.History, index: b.Index, time: b.Time})
 }
 

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
@@ -81,7 +80,7 @@ func (f folder) readBases(id string, records *backup.Restore, read func(*backup.
 }
 
 func isScheduled(file storage.Entry) bool {
-	_, scheduled := catalog.ParseBackup(file.Name)
+	_, scheduled := storage.ParseBackup(file.Name)
 	return scheduled
 }
 
@@ -89,13 +88,13 @@ var errNoBackup = errors.New("no such backup")
 
 // newest reads the newest backup that fits. mayFit rules out scheduled ones by their names. Any other file that cannot be
 // opened is an error: it may be the one.
-func (f folder) newest(mayFit func(catalog.Backup) bool, fits func(backup.Header) bool, read func(*backup.Reader) error) error {
+func (f folder) newest(mayFit func(storage.Backup) bool, fits func(backup.Header) bool, read func(*backup.Reader) error) error {
 	files, err := f.backups()
 	if err != nil {
 		return err
 	}
 	for _, file := range files {
-		if b, scheduled := catalog.ParseBackup(file.Name); scheduled && !mayFit(b) {
+		if b, scheduled := storage.ParseBackup(file.Name); scheduled && !mayFit(b) {
 			continue
 		}
 		found := false
@@ -114,21 +113,21 @@ func (f folder) newest(mayFit func(catalog.Backup) bool, fits func(backup.Header
 
 // checkOneCluster returns an error if two clusters have used the folder as their target at the same time, so that the newest
 // backup could be of either. A restored cluster that has succeeded its original is no such case.
-func (f folder) checkOneCluster(mayFit func(catalog.Backup) bool) error {
+func (f folder) checkOneCluster(mayFit func(storage.Backup) bool) error {
 	listing, err := f.store.List(f.ctx, "", "")
-	backups := slices.DeleteFunc(catalog.Backups(listing), func(b catalog.Backup) bool { return !mayFit(b) })
+	backups := slices.DeleteFunc(storage.Backups(listing), func(b storage.Backup) bool { return !mayFit(b) })
 	if err != nil || len(backups) == 0 {
 		return err
 	}
 	chosen := backups[len(backups)-1].ClusterID
-	since := backups[slices.IndexFunc(backups, func(b catalog.Backup) bool { return b.ClusterID == chosen })].Time
+	since := backups[slices.IndexFunc(backups, func(b storage.Backup) bool { return b.ClusterID == chosen })].Time
 	checked := map[string]bool{chosen: true}
 	for _, b := range slices.Backward(backups) {
 		if checked[b.ClusterID] {
 			continue
 		}
 		checked[b.ClusterID] = true
-		head, err := catalog.Log{Store: f.store, History: b.History}.Head(f.ctx)
+		head, err := storage.Log{Store: f.store, History: b.History}.Head(f.ctx)
 		if err != nil {
 			return err
 		}
@@ -152,15 +151,15 @@ func (f folder) backups() (files []storage.Entry, err error) {
 	return files, err
 }
 
-// timeOf returns when a backup was made, in the form of catalog.NameTime. A file that somebody else has named is asked. If it
+// timeOf returns when a backup was made, in the form of storage.NameTime. A file that somebody else has named is asked. If it
 // cannot be read it counts as the newest, which it may be.
 func (f folder) timeOf(name string) string {
 	made, _, _ := strings.Cut(name, "-")
-	if _, err := time.Parse(catalog.NameTime, made); err == nil {
+	if _, err := time.Parse(storage.NameTime, made); err == nil {
 		return made
 	}
 	err := f.readFile(name, func(r *backup.Reader) error {
-		made = r.Header.Time.Format(catalog.NameTime)
+		made = r.Header.Time.Format(storage.NameTime)
 		return nil
 	})
 	if err != nil {

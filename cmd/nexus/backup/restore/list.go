@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
@@ -48,11 +47,11 @@ func (v Vault) List(path string) ([]Listed, error) {
 		return nil, err
 	}
 	var list []Listed
-	archives := map[catalog.History]archiveExtent{}
+	archives := map[storage.History]archiveExtent{}
 	for _, file := range files {
 		b := f.describe(file)
 		if b.ClusterID != "" && b.Kind != "export" {
-			history := catalog.History{ClusterID: b.ClusterID, Epoch: b.epoch}
+			history := storage.History{ClusterID: b.ClusterID, Epoch: b.epoch}
 			if _, read := archives[history]; !read {
 				if archives[history], err = f.extentOf(history); err != nil {
 					return nil, err
@@ -70,7 +69,7 @@ func (v Vault) List(path string) ([]Listed, error) {
 
 func (f folder) describe(file storage.Entry) Listed {
 	l := Listed{Path: f.store.Path(file.Name), Bytes: file.Size}
-	if b, scheduled := catalog.ParseBackup(file.Name); scheduled && file.Size > 0 {
+	if b, scheduled := storage.ParseBackup(file.Name); scheduled && file.Size > 0 {
 		l.Kind, l.ClusterID, l.epoch, l.Index, l.Time, l.Until = "scheduled", b.ClusterID, b.Epoch, b.Index, b.Time, b.Time
 		return l
 	}
@@ -88,7 +87,7 @@ func (f folder) describe(file storage.Entry) Listed {
 		return l
 	}
 	made, kind, _ := strings.Cut(strings.TrimSuffix(file.Name, suffix), "-")
-	l.Time, _ = time.Parse(catalog.NameTime, made) // zero if somebody else has named it
+	l.Time, _ = time.Parse(storage.NameTime, made) // zero if somebody else has named it
 	if kind == "full" || kind == "incremental" {
 		l.Kind = kind
 	}
@@ -100,12 +99,12 @@ func (f folder) describe(file storage.Entry) Listed {
 
 // archiveExtent is what a target has of a history's log.
 type archiveExtent struct {
-	head    catalog.Head
-	listing catalog.Listing
+	head    storage.Head
+	listing storage.Listing
 }
 
-func (f folder) extentOf(history catalog.History) (e archiveExtent, err error) {
-	log := catalog.Log{Store: f.store, History: history}
+func (f folder) extentOf(history storage.History) (e archiveExtent, err error) {
+	log := storage.Log{Store: f.store, History: history}
 	if e.head, err = log.Head(f.ctx); err == nil {
 		e.listing, err = log.List(f.ctx, 0)
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 )
 
@@ -122,7 +122,7 @@ func (s *momentSearch) read(wrong []excursion, moments ...time.Time) (*reading, 
 		}
 		return context.Cause(s.ctx)
 	})
-	if target, ok := s.archive.(*catalog.Reader); ok && target.Head.Index == r.until && !target.Head.Time.IsZero() && !before.time.IsZero() {
+	if target, ok := s.archive.(*storage.ArchiveReader); ok && target.Head.Index == r.until && !target.Head.Time.IsZero() && !before.time.IsZero() {
 		for i := range r.lines {
 			r.lines[i].addHead(target.Head)
 		}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
@@ -20,7 +19,7 @@ import (
 type clockedCluster struct {
 	*testCluster
 	dir    string
-	log    catalog.Log
+	log    storage.Log
 	term   uint64
 	booted time.Time
 	ahead  time.Duration
@@ -32,7 +31,7 @@ func newClockedCluster(t *testing.T, ahead time.Duration) *clockedCluster {
 	c.booted = c.now
 	store, err := storage.Open(c.dir, storage.Options{})
 	mustSucceed(t, err)
-	c.log = catalog.Log{Store: store, History: catalog.History{ClusterID: c.machine.ClusterID()}}
+	c.log = storage.Log{Store: store, History: storage.History{ClusterID: c.machine.ClusterID()}}
 	c.append(nil)
 	return c
 }
@@ -73,7 +72,7 @@ func (c *clockedCluster) run(steps string) (moment time.Time, orders int) {
 			c.append(&command.CreateTenant{Name: fmt.Sprint("order", c.machine.Applied()), Plan: plan, Limits: limits})
 			c.now = c.now.Add(500 * time.Millisecond)
 		case "backup":
-			b := catalog.Backup{History: c.log.History, Time: c.clock(), Index: c.machine.Applied()}
+			b := storage.Backup{History: c.log.History, Time: c.clock(), Index: c.machine.Applied()}
 			mustSucceed(c.t, c.log.Store.Put(c.t.Context(), b.Name(), func(out io.Writer) error {
 				return backup.Write(out, c.machine.Machine, tenancy.ID{}, c.clock)
 			}))
@@ -98,8 +97,8 @@ func (c *clockedCluster) run(steps string) (moment time.Time, orders int) {
 	for _, entry := range c.entries {
 		batch.Add(entry)
 	}
-	mustSucceed(c.t, c.log.Append(c.t.Context(), &batch, catalog.Key{}))
-	mustSucceed(c.t, c.log.SetHead(c.t.Context(), catalog.Head{From: 1, Index: c.machine.Applied(), Time: c.clock(), Written: c.clock()}))
+	mustSucceed(c.t, c.log.Append(c.t.Context(), &batch, storage.Key{}))
+	mustSucceed(c.t, c.log.SetHead(c.t.Context(), storage.Head{From: 1, Index: c.machine.Applied(), Time: c.clock(), Written: c.clock()}))
 	return moment, orders
 }
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft/logstore"
@@ -44,7 +44,7 @@ func (s *Survivor) Recover(ctx context.Context, skip []uint64, record func() err
 		if err := record(); err != nil {
 			return err
 		}
-		stamp := time.Now().UTC().Format(catalog.NameTime)
+		stamp := time.Now().UTC().Format(storage.NameTime)
 		if err := provision.Move(staged, filepath.Join(s.Dir, recoveredName+stamp)); err != nil {
 			return err
 		}
@@ -84,7 +84,7 @@ func FinishRecovery(dir string) error {
 	files, err := os.ReadDir(dir)
 	for _, file := range files {
 		if stamp, found := strings.CutPrefix(file.Name(), recoveredName); found {
-			if _, other := time.Parse(catalog.NameTime, stamp); other == nil {
+			if _, other := time.Parse(storage.NameTime, stamp); other == nil {
 				return exchange(dir, filepath.Join(dir, file.Name()), filepath.Join(dir, keptName+stamp))
 			}
 		}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 )
 
@@ -48,7 +48,7 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 		return context.Cause(ctx)
 	})
 	reached := i.Applied() >= last
-	if target, ok := archive.(*catalog.Reader); ok && err == nil && !reached {
+	if target, ok := archive.(*storage.ArchiveReader); ok && err == nil && !reached {
 		i.advanceTo(target.Head)
 		reached = !source.Moment.IsZero() && !source.Moment.After(i.Time)
 	}
@@ -97,15 +97,15 @@ func (i *Image) findEnding(ctx context.Context, source Source, archive archivedL
 }
 
 // advanceTo moves the time of an image that has all of a target's archive to that of the head: nothing happened in between.
-func (i *Image) advanceTo(head catalog.Head) {
+func (i *Image) advanceTo(head storage.Head) {
 	switch {
 	case i.Applied() < head.Index:
 		i.warn("the archive ends with entry %d, but it reached entry %d at %s: files are missing", i.Applied(), head.Index, Format(head.Time))
 	case head.Time.After(i.Time):
 		i.Time = head.Time
 		fallthrough
-	case i.Time.Sub(head.Time) < catalog.ArchiveInterval:
-		i.Unarchived = catalog.ArchiveInterval
+	case i.Time.Sub(head.Time) < storage.ArchiveInterval:
+		i.Unarchived = storage.ArchiveInterval
 	}
 }
 

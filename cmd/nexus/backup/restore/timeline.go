@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
+	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 // Entries have the time of their leader's clock, which may have been wrong for a while. That shows as a step back: either the
@@ -60,7 +60,7 @@ func (t *timeline) add(p point) {
 }
 
 // addHead adds the head that follows the last entry. An older time is a step back only if the head was also written earlier.
-func (t *timeline) addHead(head catalog.Head) {
+func (t *timeline) addHead(head storage.Head) {
 	switch last := t.last(); {
 	case head.Written.IsZero() || head.Time.After(last.time):
 		t.add(point{index: head.Index, time: head.Time, changes: last.changes})

@@ -18,7 +18,6 @@ import (
 	"golang.org/x/crypto/scrypt"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/catalog"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
@@ -118,7 +117,7 @@ func (v Vault) KeyTag(salt string) (string, error) {
 
 // Write writes a backup, without the chunks of base unless that is nil.
 func (v Vault) Write(out io.Writer, from *backup.Reader, base *backup.Contents) error {
-	return catalog.Encrypt(out, v.recipients, func(out io.Writer) error { return backup.Copy(out, from, base) })
+	return storage.Encrypt(out, v.recipients, func(out io.Writer) error { return backup.Copy(out, from, base) })
 }
 
 // IsFolder reports whether a path means a folder of backups. A bucket has no folders to look for, so its URLs go by name.
@@ -148,7 +147,7 @@ func (v Vault) SaveCounting(path string, from *backup.Reader, base *backup.Conte
 		if base != nil {
 			kind = "incremental"
 		}
-		name = filepath.Base(from.Header.Time.Format(catalog.NameTime) + "-" + kind + suffix)
+		name = filepath.Base(from.Header.Time.Format(storage.NameTime) + "-" + kind + suffix)
 		path = f.store.Path(name)
 	}
 	write := func(out io.Writer) error { return v.Write(countingWriter{out, &size}, from, base) }
@@ -204,7 +203,7 @@ func (v Vault) Base(path string) (base *backup.Contents, err error) {
 	if err != nil {
 		return nil, err
 	}
-	noScheduled := func(catalog.Backup) bool { return false }
+	noScheduled := func(storage.Backup) bool { return false }
 	err = f.newest(noScheduled, func(h backup.Header) bool { return h.Tenant == "" }, func(r *backup.Reader) (err error) {
 		r.Progress = v.supervisor.Err
 		base, err = r.Contents()

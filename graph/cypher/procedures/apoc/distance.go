@@ -8,7 +8,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/hivellm/nexus/graph/cypher/fn"
-	"github.com/hivellm/nexus/graph/editdistance"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -55,7 +54,7 @@ func distance(c *fn.Context, args []value.Value) (steps, longer int, err error) 
 		row, above = above, row
 		for first, last := 0, 0; first <= len(b); first = last + 1 {
 			last = min(last+stride, len(b))
-			editdistance.FillRow(row, above, nil, a[:i+1], b[:last], first)
+			value.FillEditRow(row, above, nil, a[:i+1], b[:last], first)
 			if err := c.Poll(last - 1); err != nil {
 				return 0, 0, err
 			}

@@ -1,4 +1,4 @@
-package catalog
+package storage
 
 import (
 	"bytes"
@@ -12,7 +12,6 @@ import (
 	"filippo.io/age"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 )
 
@@ -25,8 +24,8 @@ const (
 	readAhead = 8
 )
 
-// Reader reads the entries of a Log. It is not safe for concurrent use.
-type Reader struct {
+// ArchiveReader reads the entries of a Log. It is not safe for concurrent use.
+type ArchiveReader struct {
 	// Head was read before the segments were listed, so they reach at least as far unless some were lost.
 	Head Head
 
@@ -43,7 +42,7 @@ type openedKey struct {
 }
 
 // NewReader returns a reader for the entries after an index, or nil if the target has no archive of this history.
-func (l Log) NewReader(ctx context.Context, after uint64, identities []age.Identity) (*Reader, error) {
+func (l Log) NewReader(ctx context.Context, after uint64, identities []age.Identity) (*ArchiveReader, error) {
 	head, err := l.Head(ctx)
 	if err != nil {
 		return nil, err
@@ -52,11 +51,11 @@ func (l Log) NewReader(ctx context.Context, after uint64, identities []age.Ident
 	if err != nil || head.Index == 0 && len(listing.Segments) == 0 {
 		return nil, err
 	}
-	return &Reader{Head: head, ctx: ctx, log: l, segments: listing.Segments, identities: identities, keys: map[string]openedKey{}}, nil
+	return &ArchiveReader{Head: head, ctx: ctx, log: l, segments: listing.Segments, identities: identities, keys: map[string]openedKey{}}, nil
 }
 
 // Starts returns the first index of each segment, in order. Entries can begin there.
-func (r *Reader) Starts() (starts []uint64, _ error) {
+func (r *ArchiveReader) Starts() (starts []uint64, _ error) {
 	for _, s := range r.segments {
 		starts = append(starts, s.First)
 	}
@@ -72,7 +71,7 @@ type fetched struct {
 
 // Entries visits the entries after an index in order, to the end of the archive or to a *backup.GapError. Where a segment is
 // damaged, those that overlap it make up for it.
-func (r *Reader) Entries(after uint64, visit func(*fsm.Entry) error) error {
+func (r *ArchiveReader) Entries(after uint64, visit func(*fsm.Entry) error) error {
 	var fetching sync.WaitGroup
 	defer fetching.Wait()
 	ctx, cancel := context.WithCancel(r.ctx)
@@ -86,7 +85,7 @@ func (r *Reader) Entries(after uint64, visit func(*fsm.Entry) error) error {
 			queue = append(queue, f)
 			fetching.Go(func() {
 				defer close(f.done)
-				f.content, f.err = storage.ReadFile(ctx, r.log.Store, name, maxSegmentBytes)
+				f.content, f.err = ReadFile(ctx, r.log.Store, name, maxSegmentBytes)
 			})
 		}
 		f := queue[0]
@@ -120,7 +119,7 @@ func (r *Reader) Entries(after uint64, visit func(*fsm.Entry) error) error {
 }
 
 // read visits the entries of a segment. damage is a fault of its files, err one of the storage.
-func (r *Reader) read(s Segment, f *fetched, visit func(*fsm.Entry) error) (damage, err error) {
+func (r *ArchiveReader) read(s Segment, f *fetched, visit func(*fsm.Entry) error) (damage, err error) {
 	if errors.Is(f.err, fs.ErrNotExist) {
 		return errors.New("it was deleted meanwhile"), nil
 	} else if f.err != nil {
@@ -139,12 +138,12 @@ func (r *Reader) read(s Segment, f *fetched, visit func(*fsm.Entry) error) (dama
 	return backup.ReadBatch(in, s.First, s.Last, visit), nil
 }
 
-func (r *Reader) key(id string) (openedKey, error) {
+func (r *ArchiveReader) key(id string) (openedKey, error) {
 	key, known := r.keys[id]
 	if known {
 		return key, nil
 	}
-	switch file, err := storage.ReadFile(r.ctx, r.log.Store, r.log.nameOf(keyFile(id)), maxRecordBytes); {
+	switch file, err := ReadFile(r.ctx, r.log.Store, r.log.nameOf(keyFile(id)), maxRecordBytes); {
 	case errors.Is(err, fs.ErrNotExist):
 		key.err = fmt.Errorf("its key %s is missing", keyFile(id))
 	case err != nil:

@@ -1,4 +1,4 @@
-package datepattern
+package fn
 
 import (
 	"errors"

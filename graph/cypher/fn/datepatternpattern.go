@@ -1,12 +1,12 @@
-package datepattern
+package fn
 
 import (
 	"fmt"
 	"strings"
 )
 
-// MaxPatternBytes is the length of the longest pattern.
-const MaxPatternBytes = 1 << 10
+// maxDatePatternBytes is the length of the longest pattern.
+const maxDatePatternBytes = 1 << 10
 
 // maxDigits is the length of the longest number.
 const maxDigits = 19
@@ -22,8 +22,8 @@ func (t token) String() string { return strings.Repeat(string(t.letter), t.count
 
 // tokenize splits a pattern. Besides the letters, each character of special is a token of its own.
 func tokenize(pattern, special string) (tokens []token, err error) {
-	if len(pattern) > MaxPatternBytes {
-		return nil, fmt.Errorf("a pattern can have at most %d bytes", MaxPatternBytes)
+	if len(pattern) > maxDatePatternBytes {
+		return nil, fmt.Errorf("a pattern can have at most %d bytes", maxDatePatternBytes)
 	}
 	for pattern != "" {
 		t, length := token{literal: pattern[:1]}, 1
@@ -84,7 +84,7 @@ type element struct {
 var maxRepeats = map[byte]int{
 	'G': 5, 'u': maxDigits, 'y': maxDigits, 'Y': maxDigits, 'g': maxDigits, 'Q': 5, 'q': 5, 'M': 5, 'L': 5, 'w': 2, 'W': 1, 'F': 1,
 	'D': 3, 'd': 2, 'E': 5, 'e': 5, 'c': 5, 'a': 1, 'H': 2, 'k': 2, 'K': 2, 'h': 2, 'm': 2, 's': 2, 'S': 9, 'A': maxDigits,
-	'n': maxDigits, 'N': maxDigits, 'V': 2, 'z': 3, 'O': 4, 'X': 5, 'x': 5, 'Z': 5, 'p': MaxPatternBytes, '[': 1, ']': 1,
+	'n': maxDigits, 'N': maxDigits, 'V': 2, 'z': 3, 'O': 4, 'X': 5, 'x': 5, 'Z': 5, 'p': maxDatePatternBytes, '[': 1, ']': 1,
 }
 
 func (t token) check() error {

@@ -1,11 +1,4 @@
-// Package catalog is the layout of a backup target (docs/specs/backup.md): the names of scheduled backups, and the log
-// archive beside them.
-//
-// Names and three small records say all that scheduling and pruning need, so that a node with only a public key can do both.
-// A file whose name does not match exactly is somebody else's.
-//
-// It must never know a running node, or what an entry means.
-package catalog
+package storage
 
 import (
 	"cmp"
@@ -13,9 +6,15 @@ import (
 	"regexp"
 	"strconv"
 	"time"
-
-	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
+
+// The code in catalog*.go is the layout of a backup target (docs/specs/backup.md): the names of scheduled backups, and the log
+// archive beside them.
+//
+// Names and three small records say all that scheduling and pruning need, so that a node with only a public key can do both.
+// A file whose name does not match exactly is somebody else's.
+//
+// It must never know a running node, or what an entry means.
 
 // NameTime is the form of the time at the start of a backup's name, by which names sort.
 const NameTime = "20060102T150405.000Z"
@@ -63,7 +62,7 @@ func ParseBackup(name string) (b Backup, ok bool) {
 }
 
 // Backups returns the scheduled backups in a listing of a target, the oldest first.
-func Backups(listing []storage.Entry) (backups []Backup) {
+func Backups(listing []Entry) (backups []Backup) {
 	for _, entry := range listing {
 		if b, ok := ParseBackup(entry.Name); ok && !entry.IsDir && entry.Size > 0 {
 			backups = append(backups, b)

@@ -1,4 +1,4 @@
-package catalog
+package storage
 
 import (
 	"bytes"
@@ -11,7 +11,6 @@ import (
 	"filippo.io/age"
 
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 // keyLifetime is how long segments are encrypted to one key. After that, a key without segments can be deleted.
@@ -57,7 +56,7 @@ func (l Log) NewKey(ctx context.Context, recipients []age.Recipient) (Key, error
 func (l Log) Append(ctx context.Context, batch *backup.Batch, key Key) error {
 	file := Segment{batch.First, batch.Last, key.ID}.file()
 	if key.ID == "" {
-		return unlessRetained(storage.WriteFile(ctx, l.Store, l.nameOf(file), batch.Bytes()))
+		return unlessRetained(WriteFile(ctx, l.Store, l.nameOf(file), batch.Bytes()))
 	}
 	return unlessRetained(l.putEncrypted(ctx, file, batch.Bytes(), key.recipient))
 }

@@ -1,12 +1,13 @@
-// Package editdistance counts the edits that turn one string into another. An edit inserts, deletes or replaces a character,
-// or swaps two adjacent characters (optimal string alignment).
-package editdistance
+package value
 
 import "math"
 
-// Bytes returns the distance between a and b, or any number above limit if the distance is above limit. It also returns how
+// This file counts the edits that turn one string into another. An edit inserts, deletes or replaces a character,
+// or swaps two adjacent characters (optimal string alignment).
+
+// EditDistance returns the distance between a and b, or any number above limit if the distance is above limit. It also returns how
 // many pairs of bytes it compared. It allocates only if b has more than 64 bytes.
-func Bytes(a, b []byte, limit int) (distance, compared int) {
+func EditDistance(a, b []byte, limit int) (distance, compared int) {
 	width, cells := len(b)+1, make([]int32, 3*(64+1))
 	if 3*width > len(cells) {
 		cells = make([]int32, 3*width)
@@ -17,18 +18,18 @@ func Bytes(a, b []byte, limit int) (distance, compared int) {
 	}
 	for i := 1; i <= len(a); i++ {
 		row, above, twoAbove = twoAbove, row, above
-		if least := FillRow(row, above, twoAbove, a[:i], b, 0); least > limit {
+		if least := FillEditRow(row, above, twoAbove, a[:i], b, 0); least > limit {
 			return least, i * len(b)
 		}
 	}
 	return int(row[len(b)]), len(a) * len(b)
 }
 
-// FillRow computes a row of the table of distances, for callers that lay out the table themselves. It sets row[j] to the
+// FillEditRow computes a row of the table of distances, for callers that lay out the table themselves. It sets row[j] to the
 // distance between a, which is not empty, and b[:j], for j from first to len(b), and returns the least value that it set.
 // row[first-1] must be set already. above and twoAbove are the rows for a without its last one and two characters. If
 // twoAbove is nil, a swap counts as two edits (Levenshtein distance).
-func FillRow[C byte | rune](row, above, twoAbove []int32, a, b []C, first int) int {
+func FillEditRow[C byte | rune](row, above, twoAbove []int32, a, b []C, first int) int {
 	n, least := len(a), int32(math.MaxInt32)
 	if first == 0 {
 		row[0], least, first = int32(n), int32(n), 1

@@ -1,4 +1,4 @@
-package catalog
+package storage
 
 import (
 	"cmp"
@@ -12,8 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 // ArchiveInterval is how often a node uploads new entries and renews the Head.
@@ -30,7 +28,7 @@ const (
 
 // Log is the directory of a history in a target.
 type Log struct {
-	Store storage.Store
+	Store Store
 	History
 }
 
@@ -72,7 +70,7 @@ func (l Log) SetClaim(ctx context.Context, c Claim) error { return l.replace(ctx
 // DropClaim removes the claim, or else replaces it by one without a node.
 func (l Log) DropClaim(ctx context.Context) error {
 	err := l.Store.Delete(ctx, l.nameOf(claimFile))
-	if errors.Is(err, storage.ErrRetained) {
+	if errors.Is(err, ErrRetained) {
 		return l.SetClaim(ctx, Claim{Time: time.Now()})
 	}
 	return err
@@ -92,7 +90,7 @@ func (l Log) SetOwner(ctx context.Context, o Owner) error { return l.writeRecord
 
 // readRecord takes a damaged record for a missing one, so that it gets replaced.
 func readRecord[T any](ctx context.Context, l Log, file string) (record T, err error) {
-	content, err := storage.ReadFile(ctx, l.Store, l.nameOf(file), maxRecordBytes)
+	content, err := ReadFile(ctx, l.Store, l.nameOf(file), maxRecordBytes)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(content, &record) != nil {
 		return *new(T), nil
 	}
@@ -104,7 +102,7 @@ func (l Log) writeRecord(ctx context.Context, file string, record any) error {
 	if err != nil {
 		return err
 	}
-	return storage.WriteFile(ctx, l.Store, l.nameOf(file), content)
+	return WriteFile(ctx, l.Store, l.nameOf(file), content)
 }
 
 // Segment is a file with consecutive committed entries. Segments may overlap.

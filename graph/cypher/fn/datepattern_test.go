@@ -1,4 +1,4 @@
-package datepattern
+package fn
 
 import (
 	"strings"
@@ -7,8 +7,8 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// cases have a part of the error after "!". The values are those of Neo4j 2026.08, unless it drops a part of the text.
-var cases = []struct {
+// datePatternCases have a part of the error after "!". The values are those of Neo4j 2026.08, unless it drops a part of the text.
+var datePatternCases = []struct {
 	kind                value.Kind
 	text, pattern, want string
 }{
@@ -35,7 +35,7 @@ var cases = []struct {
 	{value.KindDate, "2021", "yyyy]", "!] without ["},
 	{value.KindDate, "2021", "yyyy'", "!quote"},
 	{value.KindDate, "2021T", "yyyyT", `!"T", which has no meaning`},
-	{value.KindDate, "", strings.Repeat("[", MaxPatternBytes+1), "!at most"},
+	{value.KindDate, "", strings.Repeat("[", maxDatePatternBytes+1), "!at most"},
 	{value.KindLocalTime, "10 o'clock PM", "hh 'o''clock' a", "22:00"},
 	{value.KindLocalTime, "10", "hh", "!needs a time of day"},
 	{value.KindLocalTime, "10 in the morning", "h B", `!"B" in a pattern is not supported`},
@@ -59,8 +59,8 @@ var cases = []struct {
 }
 
 func TestParse_ReadsOrSaysWhyNot(t *testing.T) {
-	for _, c := range cases {
-		got, err := Parse(c.kind, c.text, c.pattern)
+	for _, c := range datePatternCases {
+		got, err := parseByPattern(c.kind, c.text, c.pattern)
 		if part, fails := strings.CutPrefix(c.want, "!"); fails {
 			if err == nil || !strings.Contains(err.Error(), part) {
 				t.Errorf("%q by %.40q: got the error %v, want one with %q", c.text, c.pattern, err, part)
@@ -72,12 +72,12 @@ func TestParse_ReadsOrSaysWhyNot(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, c := range cases {
+	for _, c := range datePatternCases {
 		f.Add(c.text, c.pattern)
 	}
 	f.Fuzz(func(t *testing.T, text, pattern string) {
 		for _, kind := range []value.Kind{value.KindDate, value.KindLocalTime, value.KindTime, value.KindLocalDateTime, value.KindDateTime, value.KindDuration} {
-			v, err := Parse(kind, text, pattern)
+			v, err := parseByPattern(kind, text, pattern)
 			if err != nil {
 				continue
 			}

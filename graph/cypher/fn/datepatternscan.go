@@ -1,4 +1,4 @@
-package datepattern
+package fn
 
 import (
 	"fmt"
@@ -68,8 +68,8 @@ type scanner struct {
 	rest string
 }
 
-// Parse reads a value of a temporal kind, or a duration. Its errors are for the author of the query.
-func Parse(kind value.Kind, text, pattern string) (value.Value, error) {
+// parseByPattern reads a value of a temporal kind, or a duration. Its errors are for the author of the query.
+func parseByPattern(kind value.Kind, text, pattern string) (value.Value, error) {
 	if kind == value.KindDuration {
 		return parseDuration(text, pattern)
 	}

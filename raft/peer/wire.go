@@ -1,11 +1,4 @@
-// Package wire encodes the messages between nodes: as msgpack, with structs as arrays of their fields in order. Stored
-// records use field names instead, and not this package.
-//
-// A message must never get another field, because nodes of the previous release refuse an array of another length. New
-// fields go into a second struct after the message ([Extended]), which is encoded with field names. A node that does not
-// know it reads only the first part. A node that knows more than the sender finds no second struct, or fewer names, and gets
-// zero values.
-package wire
+package peer
 
 import (
 	"bytes"
@@ -15,6 +8,14 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 )
+
+// This file encodes the messages between nodes: as msgpack, with structs as arrays of their fields in order. Stored
+// records use field names instead, and not this code.
+//
+// A message must never get another field, because nodes of the previous release refuse an array of another length. New
+// fields go into a second struct after the message ([Extended]), which is encoded with field names. A node that does not
+// know it reads only the first part. A node that knows more than the sender finds no second struct, or fewer names, and gets
+// zero values.
 
 // Extended is a message with fields that were added later.
 type Extended interface {

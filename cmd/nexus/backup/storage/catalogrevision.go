@@ -1,4 +1,4 @@
-package catalog
+package storage
 
 import (
 	"context"
@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 )
 
 // A bucket with a retention policy refuses to replace the head and the claim. Their later values are then written as revisions:
@@ -41,14 +39,14 @@ func revisionsDir(file string) string { return strings.TrimSuffix(file, ".json")
 
 // unlessRetained is for writing a file whose name determines its meaning, so that an existing one serves as well.
 func unlessRetained(err error) error {
-	if errors.Is(err, storage.ErrRetained) {
+	if errors.Is(err, ErrRetained) {
 		return nil
 	}
 	return err
 }
 
 func (l Log) replace(ctx context.Context, file string, record revised) error {
-	if err := l.writeRecord(ctx, file, record); !errors.Is(err, storage.ErrRetained) {
+	if err := l.writeRecord(ctx, file, record); !errors.Is(err, ErrRetained) {
 		return err
 	}
 	return unlessRetained(l.writeRecord(ctx, revisionsDir(file)+"/"+record.revision(), record))
