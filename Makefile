@@ -88,7 +88,7 @@ planted: ## every planted bug, and the test that catches it
 	.ci/long planted
 
 cells: ## cells in full size: moves under load, and with a fault at every step; what requests cost; a simulation of 1 000 cells
-	$(NEW_SEED) NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/test/virtual ./scripts/test/chaos ./api/internal/cells -run '^TestCells|^TestResidence'
+	$(NEW_SEED) NEXUS_FULL=1 $(GO) test -tags system -count=1 -p 1 -timeout 60m -v ./tenancy ./scripts/test/virtual ./scripts/test/chaos ./api/cells -run '^TestCells|^TestResidence'
 
 chaos: ## whole-product checks in full size: kills, histories, isolation, lanes; then planted bugs caught from outside; not those of cells and faults
 	$(NEW_SEED) NEXUS_FULL=1 NEXUS_PLANTED=1 $(GO) test -tags system -count=1 -p 1 -timeout 90m -v ./scripts/test/chaos ./scripts/test/isolation -skip '^TestCells|^TestHosts_'

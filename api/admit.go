@@ -1,7 +1,7 @@
 package api
 
 import (
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/cluster/operation"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/raft/peer"
 )

@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/cluster/members"
 )
 
 // BoltAddresses returns the addresses at which clients reach the live nodes over Bolt, and that of the leader by itself. Both

@@ -3,8 +3,8 @@ package api
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/tenancy"
 )
 

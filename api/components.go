@@ -2,13 +2,13 @@ package api
 
 import (
 	"github.com/hivellm/nexus/api/admin/keys"
+	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/admin/tenants"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/changes"
-	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/members"
+	"github.com/hivellm/nexus/api/cluster/operation"
+	"github.com/hivellm/nexus/api/query/changes"
 	"github.com/hivellm/nexus/tenancy"
 )
 

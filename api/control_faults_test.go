@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/control"
 )
 
 // TestPlane_ABadHubCostsKnownTenantsNothing: the hub is slow, fails, loses answers, and repeats or reorders them. Requests

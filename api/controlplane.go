@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/query/statement"
-	queries "github.com/hivellm/nexus/api/running"
+	queries "github.com/hivellm/nexus/api/txn/running"
 )
 
 // noMemory is the sink of a frontend that may not buffer another row.

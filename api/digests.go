@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"github.com/hivellm/nexus/api/digest"
+	"github.com/hivellm/nexus/api/cluster/digest"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -1,7 +1,7 @@
 package api
 
 import (
-	"github.com/hivellm/nexus/api/internal/expirer"
+	"github.com/hivellm/nexus/api/query/expirer"
 	"github.com/hivellm/nexus/fsm"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -26,7 +26,7 @@ func TestLanes_WhatWaitsIsBounded(t *testing.T) {
 	apitest.WaitFor(t, "a full queue", func() bool { return r.lanes.Queued(p) == maxQueue })
 	more := r.start(p, r.job("CREATE (:Two)", ""))
 	<-more.done
-	if !errors.Is(more.err, lane.ErrQueueFull) {
+	if !errors.Is(more.err, writequeue.ErrQueueFull) {
 		t.Errorf("one too many: %v", more.err)
 	}
 	release()
@@ -54,7 +54,7 @@ func TestLanes_WhatLeavesTheQueueDidNotHappen(t *testing.T) {
 	}()
 	apitest.WaitFor(t, "it waits", func() bool { return r.lanes.Queued(p) == 1 })
 	leave()
-	if err := <-left; !errors.Is(err, lane.ErrExpired) {
+	if err := <-left; !errors.Is(err, writequeue.ErrExpired) {
 		t.Errorf("whose caller left: %v", err)
 	}
 	queued := r.start(p, r.job("CREATE (:Queued)", "key"))

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -94,7 +94,7 @@ func TestLanes_AKeyInUse(t *testing.T) {
 	if <-other.done; !errors.Is(other.err, fsm.ErrIdempotencyMismatch) {
 		t.Errorf("another write under the key: %v", other.err)
 	}
-	if _, found, err := lane.Replay(r.node.Machine, p, other.Idempotency); !found || !errors.Is(err, fsm.ErrIdempotencyMismatch) {
+	if _, found, err := writequeue.Replay(r.node.Machine, p, other.Idempotency); !found || !errors.Is(err, fsm.ErrIdempotencyMismatch) {
 		t.Errorf("asked for afterwards: %v, %v", found, err)
 	}
 }
@@ -104,7 +104,7 @@ func TestLanes_AKeyInUse(t *testing.T) {
 func TestLanes_WhatMustRunAgainEndsWithTheTerm(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
-	others := lane.New(lane.Config{Machine: r.node.Machine, Node: r.node.Raft, NowMs: nowMs})
+	others := writequeue.New(writequeue.Config{Machine: r.node.Machine, Node: r.node.Raft, NowMs: nowMs})
 	others.Open(r.term)
 	defer func() {
 		others.Close()

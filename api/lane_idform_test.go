@@ -5,26 +5,26 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
 func TestLanes_RefuseAWriteWithAnotherFormOfIDs(t *testing.T) {
 	r := newRig(t)
 	p := r.place("shop")
-	short, long := lane.IDForms(0).With(fn.ShortIDs), lane.IDForms(0).With(fn.Neo4jIDs)
-	run := func(forms lane.IDForms) error {
+	short, long := writequeue.IDForms(0).With(fn.ShortIDs), writequeue.IDForms(0).With(fn.Neo4jIDs)
+	run := func(forms writequeue.IDForms) error {
 		w := r.job("CREATE ()", "")
 		w.IDForms = forms
 		<-r.start(p, w).done
 		return w.err
 	}
-	for forms, want := range map[lane.IDForms]error{short: nil, long: lane.ErrConflict, short | long: lane.ErrConflict} {
+	for forms, want := range map[writequeue.IDForms]error{short: nil, long: writequeue.ErrConflict, short | long: writequeue.ErrConflict} {
 		if err := run(forms); !errors.Is(err, want) {
 			t.Errorf("forms %b: got %v, want %v", forms, err, want)
 		}
 	}
-	if err := r.lanes.ChangeIDForm(t.Context(), p.Tenant, func() error { return run(short) }); !errors.Is(err, lane.ErrConflict) {
+	if err := r.lanes.ChangeIDForm(t.Context(), p.Tenant, func() error { return run(short) }); !errors.Is(err, writequeue.ErrConflict) {
 		t.Errorf("during a change: got %v, want a conflict", err)
 	}
 }
@@ -42,7 +42,7 @@ func TestLanes_ChangeTheFormOfIDsAfterTheWriteInFlight(t *testing.T) {
 	}
 	err := r.lanes.ChangeIDForm(ended, p.Tenant, change)
 	release()
-	if !errors.Is(err, lane.ErrExpired) {
+	if !errors.Is(err, writequeue.ErrExpired) {
 		t.Errorf("got %v, want to wait for the write", err)
 	}
 	if err := r.lanes.ChangeIDForm(t.Context(), p.Tenant, change); err != nil {

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admin/tenants"
-	encoding "github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/lane"
+	encoding "github.com/hivellm/nexus/api/codec/answer"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -27,7 +27,7 @@ type rig struct {
 	t     *testing.T
 	c     *apitest.Cluster
 	node  *apitest.Node
-	lanes *lane.Lanes
+	lanes *writequeue.Lanes
 	term  uint64
 }
 
@@ -42,7 +42,7 @@ func newRigOf(t *testing.T, nodes int) *rig {
 		r.term, leading = r.node.Raft.Leadership()
 		return leading
 	})
-	r.lanes = lane.New(lane.Config{Machine: r.node.Machine, Node: r.node.Raft, NowMs: nowMs})
+	r.lanes = writequeue.New(writequeue.Config{Machine: r.node.Machine, Node: r.node.Raft, NowMs: nowMs})
 	r.lanes.Open(r.term)
 	t.Cleanup(func() {
 		r.lanes.Close()
@@ -88,11 +88,11 @@ func (r *rig) database(p fsm.Place, name string) tenancy.DatabaseID {
 
 // laneWrite is a job together with its result.
 type laneWrite struct {
-	*lane.Job
+	*writequeue.Job
 	// computed receives a value each time the job encodes a row.
 	computed chan struct{}
 	done     chan struct{}
-	result   lane.Result
+	result   writequeue.Result
 	err      error
 }
 
@@ -103,7 +103,7 @@ func (r *rig) job(query, key string) *laneWrite {
 	if err != nil {
 		r.t.Fatalf("%s: %v", query, err)
 	}
-	w := &laneWrite{Job: &lane.Job{Query: prepared}, computed: make(chan struct{}, 100), done: make(chan struct{})}
+	w := &laneWrite{Job: &writequeue.Job{Query: prepared}, computed: make(chan struct{}, 100), done: make(chan struct{})}
 	rand.Read(w.Request[:])
 	w.Encode = func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
 		w.computed <- struct{}{}

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/control"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 )

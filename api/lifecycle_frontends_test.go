@@ -16,9 +16,9 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v6/neo4j"
 	"github.com/vmihailenco/msgpack/v5"
 
+	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/api/codec/tagged"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )

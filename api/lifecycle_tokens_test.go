@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
+	"github.com/hivellm/nexus/api/admission/control"
+	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 	"github.com/hivellm/nexus/tenancy"
 )

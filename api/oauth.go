@@ -1,7 +1,7 @@
 package api
 
 import (
-	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/lane"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -30,6 +30,6 @@ func charger(s *api.Service) func(ctx context.Context, p tenancy.Principal, writ
 
 // leadStill makes a service believe that it still leads a term that may be over, like a process that was paused.
 func leadStill(s *api.Service, term uint64) {
-	partOf[*lane.Lanes](s, "lanes").Open(term)
+	partOf[*writequeue.Lanes](s, "lanes").Open(term)
 	partOf[*tx.Table](s, "txs").Open(term)
 }

@@ -16,10 +16,10 @@ import (
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/query/bulk"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
+	"github.com/hivellm/nexus/api/txn/bookmark"
 	"github.com/hivellm/nexus/tenancy"
 )
 

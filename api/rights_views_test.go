@@ -11,9 +11,9 @@ import (
 	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/internal/views"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
+	"github.com/hivellm/nexus/api/query/views"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -10,33 +10,33 @@ import (
 
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/hivellm/nexus/api/admin/health"
+	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/admission/control"
+	"github.com/hivellm/nexus/api/admission/meter"
+	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/bookmark"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/digest"
-	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/api/idempotency"
-	"github.com/hivellm/nexus/api/internal/attribution"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/internal/expirer"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/internal/views"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/audit/attribution"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/digest"
+	"github.com/hivellm/nexus/api/cluster/members"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/members"
-	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/databases"
+	"github.com/hivellm/nexus/api/query/expirer"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/query/views"
+	"github.com/hivellm/nexus/api/txn/bookmark"
+	"github.com/hivellm/nexus/api/txn/lock"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft"
@@ -60,9 +60,9 @@ type Config struct {
 	// TenantSettings are those of [compatibility], for tenants that are created without them.
 	TenantSettings tenancy.Settings
 	// DigestEvery and ScrubEvery are the intervals of digest comparisons and of the scrub (R18); 0 = the defaults of
-	// api/digest.
+	// api/cluster/digest.
 	DigestEvery, ScrubEvery time.Duration
-	// Queries limits the queries on this node; zero values stand for the defaults of api/running.
+	// Queries limits the queries on this node; zero values stand for the defaults of api/txn/running.
 	Queries running.Config
 	// MessagesByPlan lets a tenant send requests as large as the memory of its queries, where the frontend has the default limit.
 	MessagesByPlan bool
@@ -88,7 +88,7 @@ type Config struct {
 	Host func() health.Host
 	// Renew stores renewed certificates of the node and its authority, and uses them; nil if it has none.
 	Renew func(certificatePEM, authorityPEM []byte) error
-	// SpendingDir is the directory of the spending files (api/meter). It contains nothing else.
+	// SpendingDir is the directory of the spending files (api/admission/meter). It contains nothing else.
 	SpendingDir string
 	// Disk is the file system of SpendingDir.
 	Disk    files.System
@@ -108,7 +108,7 @@ type Service struct {
 	node      *raft.Node
 	leader    *leader.Leader
 	gate      *admission.Gate
-	lanes     *lane.Lanes
+	lanes     *writequeue.Lanes
 	txs       *tx.Table // of the term that this node leads
 	reads     *tx.Table // held by connections, and have only read
 	running   *running.Table
@@ -164,7 +164,7 @@ func New(c Config) (*Service, error) {
 	s.txs.ChargeTo(s.running, replaced)
 	s.reads.ChargeTo(s.running, replaced)
 	s.reads.Open(tx.HereTerm)
-	s.lanes = lane.New(lane.Config{Machine: c.Machine, Node: c.Node, Running: s.running, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
+	s.lanes = writequeue.New(writequeue.Config{Machine: c.Machine, Node: c.Node, Running: s.running, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
 	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term, attribution.NewRecorder(s.recordEvent))
 	if err := s.openParts(c); err != nil {
 		return nil, err

@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// What a restored cell keeps of the directory, and how the home lists its revocations for that (api/internal/cells/relearn.go).
+// What a restored cell keeps of the directory, and how the home lists its revocations for that (api/cells/relearn.go).
 
 func (b *cellBatch) copyDirectory(c *command.CopyDirectory) Result {
 	if b.state.cells.Self <= tenancy.HomeCell {

@@ -51,7 +51,7 @@
 // If part of a tenant could be evicted, its own requests would evict each other's databases. Applying a write does not
 // count as use. A tenant is pinned until the last row of a read, the last answer of a batch, and the end of a transaction
 // or an index build, unless that is one beyond maxPinnedBuilds.
-// Old versions that slow clients hold count as the memory of their queries (api/running). Columns count
+// Old versions that slow clients hold count as the memory of their queries (api/txn/running). Columns count
 // towards the budget from the end of the request that made them, and are dropped if they do not fit, and before their
 // tenant is evicted.
 //

@@ -2,7 +2,7 @@
 //
 // A walk:
 //
-//	database.go, accesskey.go   the calls of the published contract, which are those of HiveHub's SDK; api/internal/hubpoll makes them
+//	database.go, accesskey.go   the calls of the published contract, which are those of HiveHub's SDK; api/admission/hubpoll makes them
 //	permission.go        what the permissions of a key at the hub grant
 //	published.go         the rows that the published contract puts into the log
 //	wire.go, figure.go   the types of the extended contract, parsed leniently; check.go checks what matters

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"

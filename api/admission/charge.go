@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission/meter"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/tenancy"
 )
 

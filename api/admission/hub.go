@@ -3,8 +3,8 @@ package admission
 import (
 	"cmp"
 
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/internal/oauth"
+	"github.com/hivellm/nexus/api/admission/control"
+	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/admission/meter"
 	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )

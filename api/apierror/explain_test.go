@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hivellm/nexus/api/admission/meter"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/lane"
-	"github.com/hivellm/nexus/api/meter"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -26,11 +26,11 @@ func TestExplain_CodesOfRareErrors(t *testing.T) {
 		want apierror.Code
 	}{
 		{running.ErrFull, apierror.Overloaded}, {running.ErrMemory, apierror.Overloaded}, {meter.ErrFull, apierror.Overloaded}, {fsm.ErrMemoryFull, apierror.Overloaded},
-		{fsm.ErrIdempotencyFull, apierror.Overloaded}, {graph.ErrBuilding, apierror.Overloaded}, {lane.ErrReserved, apierror.Overloaded}, {lane.ErrQueueFull, apierror.Overloaded},
+		{fsm.ErrIdempotencyFull, apierror.Overloaded}, {graph.ErrBuilding, apierror.Overloaded}, {writequeue.ErrReserved, apierror.Overloaded}, {writequeue.ErrQueueFull, apierror.Overloaded},
 		{tx.ErrTooMany, apierror.Overloaded}, {tx.ErrBusy, apierror.Overloaded}, {meter.ErrNoUnits, apierror.RateLimitExceeded}, {meter.ErrRate, apierror.RateLimitExceeded},
 		{&fsm.IndexError{}, apierror.DatabaseUnavailable}, {&fsm.TooBigError{}, apierror.DatabaseUnavailable}, {&fsm.TooBigError{Growth: true}, apierror.Overloaded},
 		{&graph.LimitError{}, apierror.QueryLimitExceeded}, {&tx.LimitError{}, apierror.QueryLimitExceeded}, {context.Canceled, apierror.QueryLimitExceeded},
-		{context.DeadlineExceeded, apierror.QueryLimitExceeded}, {lane.ErrExpired, apierror.QueryLimitExceeded}, {&cypher.LimitError{Limit: "memory", Value: 1}, apierror.QueryLimitExceeded},
+		{context.DeadlineExceeded, apierror.QueryLimitExceeded}, {writequeue.ErrExpired, apierror.QueryLimitExceeded}, {&cypher.LimitError{Limit: "memory", Value: 1}, apierror.QueryLimitExceeded},
 		{&tenancy.FunctionNameError{Name: "no.such"}, apierror.BadRequest}, {&tenancy.FunctionNameError{Name: "backup", Known: true}, apierror.BadRequest},
 		{&tenancy.DatabaseNameError{Name: "No"}, apierror.BadRequest}, {&tenancy.UnknownPlanError{Plan: "golden"}, apierror.BadRequest},
 		{&cypher.Error{Type: cypher.SyntaxError, Detail: cypher.DetailAlreadyExists}, apierror.AlreadyExists},

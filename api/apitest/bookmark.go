@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/hivellm/nexus/api/bookmark"
+	"github.com/hivellm/nexus/api/txn/bookmark"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -3,7 +3,7 @@ package apitest
 import (
 	"testing"
 
-	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/cells"
 )
 
 // StartBeside starts an empty cluster that can become a cell of this one, with the same options.

@@ -52,7 +52,7 @@ type Options struct {
 	Raft func(node string, c *raft.Config)
 	// MaxStaleness is auth.max_staleness; 0 = 10 s.
 	MaxStaleness time.Duration
-	// QueriesAtOnce and QueriesQueued are a tenant's limits on one node; 0 = the defaults of api/running.
+	// QueriesAtOnce and QueriesQueued are a tenant's limits on one node; 0 = the defaults of api/txn/running.
 	QueriesAtOnce, QueriesQueued int
 	// QueryMemoryBytes is the memory of all queries of a node; 0 = the default.
 	QueryMemoryBytes int64

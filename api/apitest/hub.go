@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/hivehub/devhub"

@@ -15,5 +15,5 @@
 // record is silently dropped. Lines, files and the number of files are bounded.
 //
 // It knows nothing of secrets, parameters, property values or query texts: a [Record] has no field for them, and the
-// values of a [Change] are those that api/internal/attribution lists.
+// values of a [Change] are those that api/audit/attribution lists.
 package audit

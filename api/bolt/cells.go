@@ -8,9 +8,9 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/codec/packstream"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 

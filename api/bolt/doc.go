@@ -6,12 +6,12 @@
 //	    ├ inbox        reads messages; while a query runs it reads ahead, so that RESET and a lost connection end the query
 //	    ├ outbox       writes messages in chunks, and signs of life during a long query
 //	    └ result       sends the rows that the client asks for, while the query runs (result.go)
-//	lifecycle.go       begins requests in api/internal/lifecycle, which admits, counts, times and audits them
+//	lifecycle.go       begins requests in api/frontend/lifecycle, which admits, counts, times and audits them
 //	cells.go           finds the cell of the session's tenant; upstream.go relays the session to another one, on a connection
 //	                   that spare.go keeps between logins
 //	heartbeat.go       ends the transaction of a relay that has died
 //	stop.go            what a session answers while its server stops, and when it ends
-//	failure.go         sends errors, with the codes of api/internal/neostatus
+//	failure.go         sends errors, with the codes of api/frontend/neostatus
 //
 // To add a message: a row in the table in requests.go.
 //

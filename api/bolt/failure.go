@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/api/internal/oauth"
-	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/codec/packstream"
+	"github.com/hivellm/nexus/api/frontend/neostatus"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 // Codes of Neo4j that this package gives by itself.

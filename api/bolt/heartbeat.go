@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/codec/packstream"
 )
 
 // A relay that loses power, freezes or is cut off does not close its connections, and its clients' transactions would keep their

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/bolt"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )

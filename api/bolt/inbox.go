@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/frontend/socket"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 // maxAhead is how many messages are read while a query runs, and maxAheadBytes how many bytes of those that no load counts. A

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/hivellm/nexus/api/internal/neostatus"
+	"github.com/hivellm/nexus/api/frontend/neostatus"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/bolt"
-	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/codec/packstream"
 	"github.com/hivellm/nexus/graph/value"
 )
 

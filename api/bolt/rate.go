@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/codec/packstream"
 	"github.com/hivellm/nexus/graph/value"
 )
 

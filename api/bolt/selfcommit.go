@@ -3,8 +3,8 @@ package bolt
 import (
 	"strings"
 
-	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/codec/packstream"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 )

@@ -12,8 +12,8 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/codec/packstream"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/socket"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )

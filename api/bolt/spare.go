@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 

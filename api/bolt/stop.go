@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/packstream"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/codec/packstream"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 // While its server stops, a session refuses RUN, BEGIN and ROUTE, and answers all else. Whenever it waits for its client, it rolls

@@ -1,8 +1,8 @@
 package bolt
 
 import (
-	"github.com/hivellm/nexus/api/internal/neostatus"
-	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/codec/packstream"
+	"github.com/hivellm/nexus/api/frontend/neostatus"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/internal/neostatus"
+	"github.com/hivellm/nexus/api/frontend/neostatus"
 	"github.com/hivellm/nexus/scripts/test/oidctest"
 )
 

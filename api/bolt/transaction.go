@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )

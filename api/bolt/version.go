@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/codec/answer"
 )
 
 // version is a version of the protocol.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/frontend/socket"
 )
 
 // browserConn is a connection that a page in a browser may have opened.

@@ -1,6 +1,6 @@
 package bolt_test
 
-import "github.com/hivellm/nexus/api/internal/neostatus"
+import "github.com/hivellm/nexus/api/frontend/neostatus"
 
 // The protocol, as clients spell it.
 const (

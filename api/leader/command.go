@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/attribution"
+	"github.com/hivellm/nexus/api/audit/attribution"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/proposer"

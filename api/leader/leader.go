@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/attribution"
+	"github.com/hivellm/nexus/api/audit/attribution"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/raft/peer"

@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -58,7 +58,7 @@ func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint
 	defer base.Release()
 	b := &batches{engine: e, ctx: ctx, run: r, term: term, index: max(index, base.Index)}
 	defer func() { b.newest.Release() }()
-	rows := lane.NewRowBuffer(r.Encoder().AppendRow, r.Options.Limits.MaxMemoryBytes, r.Running.ReserveOutput)
+	rows := writequeue.NewRowBuffer(r.Encoder().AppendRow, r.Options.Limits.MaxMemoryBytes, r.Running.ReserveOutput)
 	summary, err := cypher.Transact(ctx, r.Query, base.Graph, r.Options, b, rows)
 	if err != nil {
 		return statement.Summary{}, b.after(r.EndCause(ctx, err))
@@ -77,7 +77,7 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 	id := leader.NewRequestID()
 	name = hex.EncodeToString(id[:])
 	b.run.Running.Set(running.Waiting)
-	result, err := b.engine.runInLane(b.ctx, b.run, b.term, &lane.Job{
+	result, err := b.engine.runInLane(b.ctx, b.run, b.term, &writequeue.Job{
 		Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			return cypher.Summary{}, write(draft)
 		},

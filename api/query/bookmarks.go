@@ -4,7 +4,7 @@ import (
 	"encoding/base64"
 	"strings"
 
-	"github.com/hivellm/nexus/api/bookmark"
+	"github.com/hivellm/nexus/api/txn/bookmark"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/databases"
+	"github.com/hivellm/nexus/api/query/databases"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph"

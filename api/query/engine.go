@@ -9,21 +9,21 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/bookmark"
-	"github.com/hivellm/nexus/api/idempotency"
-	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/internal/views"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/bulk"
-	"github.com/hivellm/nexus/api/query/internal/migrate"
+	"github.com/hivellm/nexus/api/query/databases"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
+	"github.com/hivellm/nexus/api/query/migrate"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/query/transaction"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/query/views"
+	"github.com/hivellm/nexus/api/txn/bookmark"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"
@@ -36,7 +36,7 @@ type Config struct {
 	Leader  *leader.Leader
 	Gate    *admission.Gate
 	Group   *members.Group
-	Lanes   *lane.Lanes
+	Lanes   *writequeue.Lanes
 	Txs     *tx.Table // transactions of the term that this node leads
 	Reads   *tx.Table // held transactions that have only read, on this node
 	Running *running.Table
@@ -75,7 +75,7 @@ type Engine struct {
 	leader       *leader.Leader
 	gate         *admission.Gate
 	group        *members.Group
-	lanes        *lane.Lanes
+	lanes        *writequeue.Lanes
 	running      *running.Table
 	views        *views.Cache
 	databases    Databases

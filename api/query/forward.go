@@ -6,17 +6,17 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/graph/phase"
 
-	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -232,7 +232,7 @@ func (e *Engine) withResponseGrace(ctx context.Context, node string, id command.
 func (e *Engine) deliverOutcome(r *statement.Run, outcome fsm.WatchOutcome, sink statement.Sink) (statement.Summary, error) {
 	key := e.idempotencyKey(r)
 	if outcome.Kind == fsm.OutcomeApplied {
-		result, err := lane.ResultFromApply(e.machine, r.Place(), key, outcome.Result)
+		result, err := writequeue.ResultFromApply(e.machine, r.Place(), key, outcome.Result)
 		if err != nil {
 			return statement.Summary{}, err
 		}
@@ -240,7 +240,7 @@ func (e *Engine) deliverOutcome(r *statement.Run, outcome fsm.WatchOutcome, sink
 		return e.deliver(r, result, sink)
 	}
 	if key != nil {
-		if result, found, err := lane.Replay(e.machine, r.Place(), key); found {
+		if result, found, err := writequeue.Replay(e.machine, r.Place(), key); found {
 			if err != nil {
 				return statement.Summary{}, err
 			}

@@ -1,7 +1,7 @@
 package query
 
 import (
-	"github.com/hivellm/nexus/api/query/internal/migrate"
+	"github.com/hivellm/nexus/api/query/migrate"
 )
 
 // Migrations applies lists of scripts, and shows which of them a database has had.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher/fn"
 	"github.com/hivellm/nexus/tenancy"

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/raft/peer"
 )
 

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 
-	"github.com/hivellm/nexus/api/forward"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )

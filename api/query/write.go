@@ -5,14 +5,14 @@ import (
 	"errors"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/idempotency"
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/bulk"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -49,7 +49,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.Req
 		if err := r.ResolveAgain(); err != nil {
 			return statement.Summary{}, err
 		}
-		job := &lane.Job{
+		job := &writequeue.Job{
 			Query: r.Query, Options: r.Options, Request: id, Idempotency: e.idempotencyKey(r), Forwarded: r.Input.Forwarded,
 			Encode: r.Encoder().AppendRow, ReserveRows: r.Running.ReserveOutput, Wrote: r.Running.Wrote,
 			Waiter: e.transactions.WaiterOf(r), Migration: r.Input.Migration, Origin: r.Origin,
@@ -58,7 +58,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.Req
 		if err == nil {
 			return e.deliver(r, result, sink)
 		}
-		if !errors.Is(lane.ExplainGone(e.machine, r.Place(), r.Database.Name, err), lane.ErrReplaced) || ctx.Err() != nil {
+		if !errors.Is(writequeue.ExplainGone(e.machine, r.Place(), r.Database.Name, err), writequeue.ErrReplaced) || ctx.Err() != nil {
 			return statement.Summary{}, err
 		}
 	}
@@ -66,7 +66,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.Req
 
 // runInLane runs a job. If the job needs a file whose URL was not known in advance, the file is staged outside of the lane and the
 // job is run again. cypher.MaxFiles bounds the number of attempts.
-func (e *Engine) runInLane(ctx context.Context, r *statement.Run, term uint64, job *lane.Job) (lane.Result, error) {
+func (e *Engine) runInLane(ctx context.Context, r *statement.Run, term uint64, job *writequeue.Job) (writequeue.Result, error) {
 	job.IDForms = job.IDForms.With(r.Options.IDForm)
 	if r.Input.Files == nil {
 		return e.lanes.Run(ctx, term, r.Place(), job)
@@ -81,14 +81,14 @@ func (e *Engine) runInLane(ctx context.Context, r *statement.Run, term uint64, j
 		r.Running.Set(running.Waiting)
 		err = r.Input.Files.Stage(ctx, unstaged.URL)
 		if !r.Input.Files.Has(unstaged.URL) {
-			return lane.Result{}, err
+			return writequeue.Result{}, err
 		}
 	}
 }
 
 // deliver passes the rows of a finished write to the sink. Lost rows are reported as such, because the client would take an empty
 // result to mean that nothing matched.
-func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Sink) (statement.Summary, error) {
+func (e *Engine) deliver(r *statement.Run, result writequeue.Result, sink statement.Sink) (statement.Summary, error) {
 	if err := e.checkReplay(r, result); err != nil {
 		return statement.Summary{}, err
 	}
@@ -131,7 +131,7 @@ func (e *Engine) deliver(r *statement.Run, result lane.Result, sink statement.Si
 }
 
 // checkReplay refuses to repeat the result of a write whose database is gone.
-func (e *Engine) checkReplay(r *statement.Run, result lane.Result) error {
+func (e *Engine) checkReplay(r *statement.Run, result writequeue.Result) error {
 	registry := e.machine.Registry()
 	switch {
 	case result.RecordedIn != nil:

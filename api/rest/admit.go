@@ -15,9 +15,9 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
+	"github.com/hivellm/nexus/api/rest/neo4jhttp"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/tenancy"
 )
 

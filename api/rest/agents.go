@@ -8,11 +8,11 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/tenancy"
 )
 

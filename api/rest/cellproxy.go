@@ -16,8 +16,8 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )

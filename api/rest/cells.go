@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/cells"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )

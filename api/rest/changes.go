@@ -8,8 +8,8 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/changes"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/query/changes"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/value"

@@ -11,7 +11,7 @@
 //	strict.go          refuses the parameters, headers and bodies that a route does not have
 //	retry.go           honours Idempotency-Key on every route
 //	…Handlers          a type for each subject, in the file of its name: tenants, keys, restores, cells, plans, cluster, …
-//	lifecycle.go       what api/internal/lifecycle, which admits, counts and audits the request, is told about it
+//	lifecycle.go       what api/frontend/lifecycle, which admits, counts and audits the request, is told about it
 //	json, ndjson       the result of a query; rows are copied as the service encoded them
 //	neo4j.go           Neo4j's HTTP interfaces under /db, which package internal/neo4jhttp answers
 //	problem            errors as application/problem+json; statuses come from package refusal

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/raft/peer"

@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -3,7 +3,7 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
+	"github.com/hivellm/nexus/api/rest/neo4jhttp"
 	"github.com/hivellm/nexus/api/types"
 )
 

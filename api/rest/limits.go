@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/admission/meter"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/tenancy"
 )

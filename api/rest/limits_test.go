@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission/meter"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/meter"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )

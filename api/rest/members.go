@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/hivellm/nexus/api/members"
+	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -3,8 +3,8 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/query"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/rest/body"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/graph/cypher/migration"

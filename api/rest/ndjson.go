@@ -9,9 +9,9 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	encode "github.com/hivellm/nexus/api/answer"
+	encode "github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/api/types"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
+	"github.com/hivellm/nexus/api/rest/neo4jhttp"
 	"github.com/hivellm/nexus/api/types"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/audit"
-	"github.com/hivellm/nexus/api/internal/neostatus"
+	"github.com/hivellm/nexus/api/frontend/neostatus"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -10,11 +10,11 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/cells"
 	"github.com/hivellm/nexus/api/query"
 	"github.com/hivellm/nexus/api/rest/body"
-	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/rest/neo4jhttp"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/api/types"
 )
 

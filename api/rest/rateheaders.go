@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hivellm/nexus/api/meter"
+	"github.com/hivellm/nexus/api/admission/meter"
 )
 
 // Rate limit headers: those of the IETF draft and the older X- ones. They are absent if the tenant has no limits.

@@ -14,7 +14,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/hivellm/nexus/api/rest/body"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 // writeJSON sends a response that fits in memory.

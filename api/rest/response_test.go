@@ -9,7 +9,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 func TestAnswerRead_ChargesTheResponseWhileItIsEncoded(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/hivellm/nexus/api/rest/internal/neo4jhttp"
+	"github.com/hivellm/nexus/api/rest/neo4jhttp"
 	"github.com/hivellm/nexus/api/rest/openapi"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/api/transfer/step"

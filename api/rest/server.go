@@ -18,8 +18,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/raft/tcp"
 	"github.com/hivellm/nexus/tenancy"
 )

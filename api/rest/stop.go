@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 // beginResponse precedes the status of a tenant's response. A stop could then only cut it off, so it goes on until the connections are

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/hivellm/nexus/api"
-	encode "github.com/hivellm/nexus/api/answer"
+	encode "github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"

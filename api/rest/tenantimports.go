@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/hivellm/nexus/api/admin/restores"
-	"github.com/hivellm/nexus/api/internal/cells"
+	"github.com/hivellm/nexus/api/cells"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -6,8 +6,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/hivellm/nexus/api/admin/health"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/types"
 )
 

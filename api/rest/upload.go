@@ -15,9 +15,9 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/rest/body"
-	"github.com/hivellm/nexus/api/running"
 	"github.com/hivellm/nexus/api/transfer/export"
 	"github.com/hivellm/nexus/api/transfer/source"
+	"github.com/hivellm/nexus/api/txn/running"
 )
 
 const (

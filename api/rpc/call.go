@@ -10,9 +10,9 @@ import (
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/api/codec/tagged"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -6,8 +6,8 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/tenancy"
 )
 

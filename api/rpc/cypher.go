@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/graph/cypher"

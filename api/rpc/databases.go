@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/sdk"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/describe"

@@ -2,7 +2,7 @@
 //
 //	Server            accepts connections through package socket
 //	 └ session.serve  reads requests (frame.go), checks the key of each, and lets up to maxCalls run at once
-//	    └ call.run    runs a verb and answers by its id; api/internal/lifecycle admits, counts, times and audits the request
+//	    └ call.run    runs a verb and answers by its id; api/frontend/lifecycle admits, counts, times and audits the request
 //	cells.go          sends the requests of another cell's tenant there
 //	verbs             the only table {name, function, arguments, handler}; nothing else is served (LAW 5)
 //

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/socket"
-	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/api/codec/tagged"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 

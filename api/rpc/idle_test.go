@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/api/rpc"
-	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 

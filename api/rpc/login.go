@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/oauth"
 	"github.com/hivellm/nexus/graph/value"
 )
 

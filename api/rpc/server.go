@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/tenancy"
 )
 

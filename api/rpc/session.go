@@ -12,10 +12,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/api/internal/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/lifecycle"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/socket"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/hivellm/nexus/api/admin/keys"
 	"github.com/hivellm/nexus/api/apitest"
+	"github.com/hivellm/nexus/api/codec/tagged"
 	"github.com/hivellm/nexus/api/rpc"
-	"github.com/hivellm/nexus/api/tagged"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"
 )

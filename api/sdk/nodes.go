@@ -9,7 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/idempotency"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/value"
 )

@@ -61,7 +61,7 @@ func mesh(tb testing.TB) *graph.Graph {
 		`MATCH (a:P) UNWIND [1, 2, 3, 5, 8, 13] AS k MATCH (b:P {i: (a.i + k) % 60}) CREATE (a)-[:R]->(b)`)
 }
 
-// maxCancelLatency is what api/running/doc.go promises; cancelAfter is how long a query runs before it is
+// maxCancelLatency is what api/txn/running/doc.go promises; cancelAfter is how long a query runs before it is
 // cancelled.
 const (
 	maxCancelLatency = time.Second

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 )
 
 // Bounds of one request.

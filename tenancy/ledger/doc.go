@@ -1,6 +1,6 @@
 // Package ledger divides each tenant's monthly quota and rate limit among the nodes of a cluster, so that nodes can
 // admit most requests locally and the cluster never exceeds a limit. It has no clock, I/O or goroutines: package
-// api/meter runs it on each node, and package fsm stores its records. See docs/specs/ledger.md.
+// api/admission/meter runs it on each node, and package fsm stores its records. See docs/specs/ledger.md.
 //
 // # Glossary
 //

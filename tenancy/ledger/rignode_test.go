@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// rigNode is a simulated node that uses the ledger as api/meter does, with a hot path, a control path and a spending
+// rigNode is a simulated node that uses the ledger as api/admission/meter does, with a hot path, a control path and a spending
 // file.
 type rigNode struct {
 	world       *world

@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
+	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/admission/control"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/operation"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -91,7 +91,7 @@ type Config struct {
 	Node     *raft.Node
 	Leader   *leader.Leader
 	Gate     *admission.Gate
-	Lanes    *lane.Lanes
+	Lanes    *writequeue.Lanes
 	Catalog  *plans.Catalog
 	Cells    *cells.Admin
 	Importer *cells.Importer

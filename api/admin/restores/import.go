@@ -6,9 +6,9 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/cluster/operation"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -97,7 +97,7 @@ func (a *Admin) importTenant(ctx context.Context, _ tenancy.Principal, in Import
 // writePiece runs the write of a piece in the database's lane, and returns what the database holds after it.
 func (a *Admin) writePiece(ctx context.Context, place fsm.Place, background bool, write func(*graph.Graph, *graph.Draft) error) (ImportState, uint64, error) {
 	var made graph.Meta
-	job := &lane.Job{
+	job := &writequeue.Job{
 		Request: leader.NewRequestID(), Background: background,
 		Draft: func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			if err := write(on, draft); err != nil {
@@ -154,7 +154,7 @@ func (a *Admin) importPlace(ctx context.Context, tenant tenancy.ID, name string)
 func importPiece(on *graph.Graph, draft *graph.Draft, piece *ImportPiece) error {
 	has := on.Meta().Digest
 	switch {
-	case lane.HasCopyPiece(on, piece.Before, piece.After, piece.Changes):
+	case writequeue.HasCopyPiece(on, piece.Before, piece.After, piece.Changes):
 		return nil
 	case has != piece.Before && has == (graph.Digest{}):
 		return apierror.New(apierror.Conflict, "The database is empty: start the import with its first chunk")

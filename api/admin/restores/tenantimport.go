@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/operation"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"

@@ -5,15 +5,15 @@ import (
 	"iter"
 	"log/slog"
 
+	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admission"
+	"github.com/hivellm/nexus/api/admission/control"
+	"github.com/hivellm/nexus/api/admission/meter"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/internal/plans"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/operation"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/meter"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -23,7 +23,7 @@ import (
 type Config struct {
 	Machine *fsm.Machine
 	Leader  *leader.Leader
-	Lanes   *lane.Lanes
+	Lanes   *writequeue.Lanes
 	Gate    *admission.Gate
 	Meter   *meter.Meter
 	Control *control.Plane // nil if no hub is configured

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/cells"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/operation"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/operation"
+	"github.com/hivellm/nexus/api/cluster/operation"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"

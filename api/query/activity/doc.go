@@ -5,7 +5,7 @@
 //	Monitor.Watch, Recheck        cancel queries whose authorization has ended (R20)
 //	Statistics                    the queries that have ended, by their shape: a database's with their text, or all tenants' without
 //
-// The monitor owns the key of the fingerprints and six peer methods. It reads the tables of api/running and api/tx, which have
+// The monitor owns the key of the fingerprints and six peer methods. It reads the tables of api/txn/running and api/txn/tx, which have
 // their own locks.
 //
 // Invariants: a query's text is only shown to the API key that sent it, and its shape only within its tenant. The leader authorizes that key itself before it lists

@@ -5,9 +5,9 @@ import (
 	"io"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/changes"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/query/changes"
 	"github.com/hivellm/nexus/api/transfer/export"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"

@@ -7,8 +7,8 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"github.com/hivellm/nexus/api/internal/databases"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/databases"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/transfer/step"
 	"github.com/hivellm/nexus/api/types"

@@ -7,10 +7,10 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -49,7 +49,7 @@ func (x *Transfers) checkResumable(ctx context.Context, t Transfer, r *statement
 	defer r.Running.Over()
 	found := inventory{counter: counter{graph: pinned.Graph, pace: func() error { return r.Running.Pace(0, 0) }}}
 	for _, key := range keys {
-		result, _, err := lane.Replay(x.machine, place, key)
+		result, _, err := writequeue.Replay(x.machine, place, key)
 		if err != nil {
 			return err
 		}

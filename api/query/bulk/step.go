@@ -8,13 +8,13 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/step"
+	"github.com/hivellm/nexus/api/txn/lock"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
@@ -57,18 +57,18 @@ func IdempotencyKey(r *statement.Run, origin uint32) *command.IdempotencyKey {
 // StepWriter applies import steps on the leader. It is safe for concurrent use.
 type StepWriter struct {
 	machine  *fsm.Machine
-	lanes    *lane.Lanes
+	lanes    *writequeue.Lanes
 	preparer *statement.Preparer
 }
 
 // NewStepWriter returns a writer that applies steps in the given lanes.
-func NewStepWriter(machine *fsm.Machine, lanes *lane.Lanes, preparer *statement.Preparer) *StepWriter {
+func NewStepWriter(machine *fsm.Machine, lanes *writequeue.Lanes, preparer *statement.Preparer) *StepWriter {
 	return &StepWriter{machine: machine, lanes: lanes, preparer: preparer}
 }
 
 // Write applies the step that r carries, in this node's lane for term. At read committed it waits for locks as waiter. The
 // result's only notification is the stepRecord.
-func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.RequestID, term uint64, waiter lock.Waiter) (lane.Result, error) {
+func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.RequestID, term uint64, waiter lock.Waiter) (writequeue.Result, error) {
 	s, sent := stepOf(r), 0
 	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
 	var ids footprinter
@@ -79,7 +79,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.Req
 		return stats, err
 	}
 	key := IdempotencyKey(r, w.machine.Registry().Origin(r.Place()))
-	job := &lane.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: forward.OutcomeWait, Origin: r.Origin}
+	job := &writequeue.Job{Options: r.Options, Request: id, Idempotency: key, NewIDs: true, FreeIDs: &in.Free, Patience: forward.OutcomeWait, Origin: r.Origin}
 	job.IDForms = job.IDForms.With(r.Options.IDForm)
 	if w.machine.Registry().ReadCommitted(r.Place().Tenant) {
 		job.Waiter = waiter
@@ -115,11 +115,11 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.Req
 		return cypher.Summary{Notifications: []cypher.Notification{{Code: "RECEIPT", Description: string(text)}}}, err
 	}
 	result, err := w.lanes.Run(ctx, term, r.Place(), job)
-	if errors.Is(err, lane.ErrReplaced) {
+	if errors.Is(err, writequeue.ErrReplaced) {
 		err = errImportRestored
 	}
 	if err != nil {
-		return lane.Result{}, err
+		return writequeue.Result{}, err
 	}
 	return result, nil
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 )
 
 // Source implements cypher.Files for one execution of a statement.

@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 	"github.com/hivellm/nexus/tenancy"
 )
 

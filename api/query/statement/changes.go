@@ -1,9 +1,9 @@
 package statement
 
 import (
-	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/internal/changes"
-	"github.com/hivellm/nexus/api/internal/databases"
+	"github.com/hivellm/nexus/api/codec/answer"
+	"github.com/hivellm/nexus/api/query/changes"
+	"github.com/hivellm/nexus/api/query/databases"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher/fn"

@@ -1,9 +1,9 @@
 package statement
 
 import (
-	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/idempotency"
+	"github.com/hivellm/nexus/api/codec/answer"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/tenancy"
 )

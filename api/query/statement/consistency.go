@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/bookmark"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/txn/bookmark"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/raft"
 	"github.com/hivellm/nexus/tenancy"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/query/loadcsv"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 

@@ -10,7 +10,7 @@ import (
 	"hash"
 	"io"
 
-	"github.com/hivellm/nexus/api/idempotency"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hivellm/nexus/api/answer"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/databases"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/activity"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/query/databases"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
@@ -199,5 +199,5 @@ func interrupted(err error) bool {
 	if limit, ok := errors.AsType[*cypher.LimitError](err); ok {
 		return limit.Limit == "time"
 	}
-	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) || errors.Is(err, lane.ErrExpired)
+	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) || errors.Is(err, writequeue.ErrExpired)
 }

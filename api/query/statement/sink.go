@@ -4,8 +4,8 @@ import (
 	"crypto/sha256"
 	"hash"
 
-	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/codec/answer"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )

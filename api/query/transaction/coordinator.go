@@ -10,16 +10,16 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/idempotency"
-	"github.com/hivellm/nexus/api/internal/views"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/activity"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/query/views"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/raft"
@@ -40,7 +40,7 @@ type Config struct {
 	Leader  *leader.Leader
 	Gate    *admission.Gate
 	Group   *members.Group
-	Lanes   *lane.Lanes
+	Lanes   *writequeue.Lanes
 	// Txs holds the transactions of the term that this node leads, and Reads the held transactions that have only read.
 	Txs, Reads *tx.Table
 	// IDs seals and opens transaction ids.

@@ -1,5 +1,5 @@
 // Package transaction runs explicit transactions, which have several statements, across the cluster. The state of a single
-// transaction and the table of open ones are in api/tx; docs/TRANSACTIONS.md has the user's view.
+// transaction and the table of open ones are in api/txn/tx; docs/TRANSACTIONS.md has the user's view.
 //
 // There are two kinds. A transaction from Coordinator.Begin lives on the leader, and its client can continue it through any node
 // by its sealed id. A held transaction (HeldTx) belongs to one client connection. It reads on the connection's node until its

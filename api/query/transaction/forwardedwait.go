@@ -3,8 +3,8 @@ package transaction
 import (
 	"sync/atomic"
 
-	"github.com/hivellm/nexus/api/internal/lock"
 	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/txn/lock"
 )
 
 // WaiterOf returns the lock.Waiter of a single write. If another node has forwarded it at read committed, where waits have no bound,

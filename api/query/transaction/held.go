@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/idempotency"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
 	"github.com/hivellm/nexus/graph/cypher"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/tenancy"

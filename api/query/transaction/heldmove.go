@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/admission"
-	"github.com/hivellm/nexus/api/forward"
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"
@@ -136,10 +136,10 @@ func (h *host) pinIfCold(ctx context.Context, request statement.Input) (fsm.Pinn
 }
 
 // replayReads runs the reads that another node has served, so that they enter the transaction's read set. If a read now returns
-// different rows than its client saw, or was served at read committed by a database that has been replaced, the error is lane.ErrConflict.
+// different rows than its client saw, or was served at read committed by a database that has been replaced, the error is writequeue.ErrConflict.
 func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, first firstStep) error {
 	if first.readFrom != nil && *first.readFrom != transaction.Place().Database {
-		return lane.ErrReplaced
+		return writequeue.ErrReplaced
 	}
 	for _, read := range first.reads {
 		parameters, err := forward.DecodeParameters(read.Parameters, first.request.Load)
@@ -165,7 +165,7 @@ func (h *host) replayReads(ctx context.Context, transaction *tx.Transaction, fir
 }
 
 // errReadChanged is returned when a replayed read returns different rows.
-var errReadChanged = &lane.ConflictError{About: "the rows of an earlier statement"}
+var errReadChanged = &writequeue.ConflictError{About: "the rows of an earlier statement"}
 
 // replaySink compares the rows of a replayed read with those that the client saw.
 type replaySink struct {

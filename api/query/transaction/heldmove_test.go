@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/query/statement"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 )
 
 func TestReplaySink_DetectsChangedResults(t *testing.T) {
@@ -24,7 +24,7 @@ func TestReplaySink_DetectsChangedResults(t *testing.T) {
 		for i := 0; i < len(c.rows) && err == nil; i++ {
 			err = sink.Row([]byte{c.rows[i]})
 		}
-		if same := !errors.Is(err, lane.ErrConflict) && sink.same(); same != c.same {
+		if same := !errors.Is(err, writequeue.ErrConflict) && sink.same(); same != c.same {
 			t.Errorf("rows %q, cut %t: same = %t, want %t", c.rows, c.cut, same, c.same)
 		}
 	}

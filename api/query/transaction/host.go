@@ -7,15 +7,15 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/internal/lock"
-	"github.com/hivellm/nexus/api/internal/views"
-	"github.com/hivellm/nexus/api/lane"
+	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/members"
 	"github.com/hivellm/nexus/api/query/activity"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/query/views"
+	"github.com/hivellm/nexus/api/txn/lock"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/raft"
@@ -29,7 +29,7 @@ type host struct {
 	node        *raft.Node
 	leader      *leader.Leader
 	group       *members.Group
-	lanes       *lane.Lanes
+	lanes       *writequeue.Lanes
 	ids         *tx.Sealer
 	preparer    *statement.Preparer
 	consistency *statement.ConsistencyResolver
@@ -150,7 +150,7 @@ func lostToLocks(err error) bool {
 
 // countConflict reports whether err is a conflict, and counts it if so.
 func (h *host) countConflict(err error) bool {
-	conflict := errors.Is(err, lane.ErrConflict)
+	conflict := errors.Is(err, writequeue.ErrConflict)
 	if conflict {
 		h.conflicts.Add(1)
 	}
@@ -184,7 +184,7 @@ func (h *host) stayOnSnapshot(r *statement.Run, transaction *tx.Transaction) err
 	case !exists && !registry.Restored(place.Tenant, transaction.Database()):
 		return apierror.New(apierror.NotFound, "The transaction's database was deleted; %q is now a different database", transaction.Database())
 	case !exists || transaction.Changed() || r.Query.Writes() || r.Input.Principal.Restricted():
-		return lane.ErrReplaced
+		return writequeue.ErrReplaced
 	}
 	r.UseDatabase(old)
 	return nil

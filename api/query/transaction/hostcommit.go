@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/running"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -24,7 +24,7 @@ func (h *host) commit(ctx context.Context, p tenancy.Principal, id tx.ID, arrive
 		return TxCommit{}, err
 	case !transaction.Changed(): // it read one version, which was the newest when it began
 		h.txs.End(transaction, tx.End{Kind: tx.Committed, Index: transaction.Index()})
-		return h.outcomes.commitResult(p, lane.Result{Index: transaction.Index()}), nil
+		return h.outcomes.commitResult(p, writequeue.Result{Index: transaction.Index()}), nil
 	}
 	recheck := func() error { return h.checkCommitter(p, transaction) }
 	if !transaction.Committing() { // an earlier attempt may have succeeded
@@ -59,7 +59,7 @@ func (h *host) checkCommitter(p tenancy.Principal, transaction *tx.Transaction) 
 
 // commitHeld commits a held transaction and ends it whatever the result, because its client cannot repeat the commit.
 func (h *host) commitHeld(ctx context.Context, p tenancy.Principal, transaction *tx.Transaction) (TxCommit, error) {
-	var result lane.Result
+	var result writequeue.Result
 	job, err := h.txs.Commit(transaction, 0)
 	if err == nil {
 		result, err = h.runCommit(ctx, transaction, job)
@@ -77,9 +77,9 @@ func (h *host) commitHeld(ctx context.Context, p tenancy.Principal, transaction 
 	return h.outcomes.commitResult(p, result), nil
 }
 
-func (h *host) runCommit(ctx context.Context, transaction *tx.Transaction, job *lane.Job) (lane.Result, error) {
+func (h *host) runCommit(ctx context.Context, transaction *tx.Transaction, job *writequeue.Job) (writequeue.Result, error) {
 	result, err := h.lanes.Run(ctx, transaction.ID().Term, transaction.Place(), job)
-	return result, lane.ExplainGone(h.machine, transaction.Place(), transaction.Database(), err)
+	return result, writequeue.ExplainGone(h.machine, transaction.Place(), transaction.Database(), err)
 }
 
 // commitRetryable commits a transaction whose client may have sent the commit before, and may send it again.
@@ -125,7 +125,7 @@ func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transac
 
 // notBegun reports whether a commit was rejected before it ran, so that the transaction is unchanged.
 func notBegun(err error) bool {
-	return errors.Is(err, lane.ErrQueueFull) || errors.Is(err, lane.ErrExpired) || errors.Is(err, fsm.ErrIdempotencyFull)
+	return errors.Is(err, writequeue.ErrQueueFull) || errors.Is(err, writequeue.ErrExpired) || errors.Is(err, fsm.ErrIdempotencyFull)
 }
 
 // rollback rolls back a transaction that should live on this node. It succeeds if the transaction has already ended.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
 )
 
 // minSweep is how many entries a table may have before those of ended transactions are removed.

@@ -3,7 +3,7 @@ package transaction
 import (
 	"testing"
 
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
 )
 
 func TestTable_ForgetsEndedTransactionsOnly(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
 )
 
 // A held transaction lives on the leader, but only a connection at another node can end it. If that node dies, or its rollback or

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/hivellm/nexus/api/lane"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query/statement"
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
+	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -40,7 +40,7 @@ func (o *resolver) lookUpCommit(ctx context.Context, p tenancy.Principal, id tx.
 	}
 	switch end.Kind {
 	case tx.Committed:
-		return o.commitResult(p, lane.Result{Index: end.Index, Replayed: true}), nil
+		return o.commitResult(p, writequeue.Result{Index: end.Index, Replayed: true}), nil
 	case tx.RolledBack:
 		return TxCommit{}, tx.ErrEnded
 	case tx.Uncertain:
@@ -112,7 +112,7 @@ func (o *resolver) awaitOnce(ctx context.Context, p tenancy.Principal, id tx.ID,
 
 // appliedCommit returns the result of a commit that a watch saw applied.
 func (o *resolver) appliedCommit(p tenancy.Principal, id tx.ID, r fsm.Result) (TxCommit, error) {
-	result, err := lane.ResultFromApply(o.machine, fsm.Place{Tenant: p.Tenant()}, id.IdempotencyKey(0), r)
+	result, err := writequeue.ResultFromApply(o.machine, fsm.Place{Tenant: p.Tenant()}, id.IdempotencyKey(0), r)
 	if err != nil {
 		return TxCommit{}, err
 	}
@@ -122,7 +122,7 @@ func (o *resolver) appliedCommit(p tenancy.Principal, id tx.ID, r fsm.Result) (T
 
 // recordedCommit looks up the idempotency record of a commit. If there is one, it first catches up as a strong read does.
 func (o *resolver) recordedCommit(ctx context.Context, p tenancy.Principal, id tx.ID) (commit TxCommit, found bool, err error) {
-	result, found, err := lane.Replay(o.machine, fsm.Place{Tenant: p.Tenant()}, id.IdempotencyKey(0))
+	result, found, err := writequeue.Replay(o.machine, fsm.Place{Tenant: p.Tenant()}, id.IdempotencyKey(0))
 	if !found || err != nil {
 		return TxCommit{}, found, err
 	}
@@ -133,7 +133,7 @@ func (o *resolver) recordedCommit(ctx context.Context, p tenancy.Principal, id t
 }
 
 // commitResult converts the lane's result of a commit for the client.
-func (o *resolver) commitResult(p tenancy.Principal, result lane.Result) TxCommit {
+func (o *resolver) commitResult(p tenancy.Principal, result writequeue.Result) TxCommit {
 	return TxCommit{
 		Bookmark: o.consistency.Bookmark(p.Tenant(), result.Index),
 		Stats:    result.Summary.Stats,
@@ -186,7 +186,7 @@ func (o *resolver) endedOrLost(p tenancy.Principal, id tx.ID) error {
 	if id.Held { // only the calling connection could have committed it
 		return tx.ErrLost
 	}
-	if _, found, _ := lane.Replay(o.machine, fsm.Place{Tenant: p.Tenant()}, id.IdempotencyKey(0)); found {
+	if _, found, _ := writequeue.Replay(o.machine, fsm.Place{Tenant: p.Tenant()}, id.IdempotencyKey(0)); found {
 		return tx.ErrEnded
 	}
 	return tx.ErrLost

@@ -1,7 +1,7 @@
 package transaction
 
 import (
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -3,7 +3,7 @@ package transaction
 import (
 	"time"
 
-	"github.com/hivellm/nexus/api/tx"
+	"github.com/hivellm/nexus/api/txn/tx"
 	"github.com/hivellm/nexus/graph/cypher"
 )
 

@@ -1,8 +1,8 @@
 package transaction
 
 import (
-	"github.com/hivellm/nexus/api/answer"
-	"github.com/hivellm/nexus/api/forward"
+	"github.com/hivellm/nexus/api/codec/answer"
+	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 )
 
 // Text returns a body as UTF-8 without a byte order mark. A body without a mark must be UTF-8, and is refused if its Content-Type

@@ -3,7 +3,7 @@ package export
 import (
 	"strconv"
 
-	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"

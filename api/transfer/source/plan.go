@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	textinput "github.com/hivellm/nexus/api/input"
+	textinput "github.com/hivellm/nexus/api/codec/input"
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/value"
 )

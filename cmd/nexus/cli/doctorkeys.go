@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hivellm/nexus/api/admin/health"
 	apiclient "github.com/hivellm/nexus/api/client"
-	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 )
 
 // readText returns a whole text as UTF-8. One of more than maxBytes is an error, since a part of it could mean something else.

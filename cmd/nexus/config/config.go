@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"
@@ -189,7 +189,7 @@ type Backup struct {
 	ArchiveRetention time.Duration
 }
 
-// HiveHub configures the control plane, which is disabled without a URL. Zero values mean the defaults of api/control.
+// HiveHub configures the control plane, which is disabled without a URL. Zero values mean the defaults of api/admission/control.
 type HiveHub struct {
 	URL string
 	// ServiceKeyFile has the key for HiveHub's API. ServiceKey is the key itself if the environment provides it.

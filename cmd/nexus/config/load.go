@@ -12,7 +12,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 	"github.com/spf13/pflag"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 	"github.com/hivellm/nexus/tenancy"
 )
 

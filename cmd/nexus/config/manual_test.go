@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/hivehub"
 )
 

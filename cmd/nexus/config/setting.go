@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/admission/control"
+	"github.com/hivellm/nexus/api/codec/input"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/mcp/embedding"
 	"github.com/hivellm/nexus/tenancy"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/control"
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"

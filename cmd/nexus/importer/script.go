@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/graph/cypher"

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/hivellm/nexus/api/health"
+	"github.com/hivellm/nexus/api/admin/health"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/survey"

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hivellm/nexus/api/admin/health"
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/backup/autobackup"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"

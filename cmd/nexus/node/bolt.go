@@ -6,8 +6,8 @@ import (
 	"net"
 
 	"github.com/hivellm/nexus/api/bolt"
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/api/rest"
-	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/raft/tcp"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api"
-	"github.com/hivellm/nexus/api/health"
-	"github.com/hivellm/nexus/api/running"
+	"github.com/hivellm/nexus/api/admin/health"
+	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/hivellm/nexus/api/frontend/socket"
 	"github.com/hivellm/nexus/api/rest"
 	"github.com/hivellm/nexus/api/rpc"
-	"github.com/hivellm/nexus/api/socket"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 	"github.com/hivellm/nexus/raft/peer"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hivellm/nexus/api/answer"
+	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/cypher"

@@ -67,7 +67,7 @@ type input struct {
 	headers []string
 	// connections replaces that of the scale, unless it is 0.
 	connections int
-	// stores says that most of the work is to store data, which takes no time slices (api/running/doc.go).
+	// stores says that most of the work is to store data, which takes no time slices (api/txn/running/doc.go).
 	stores bool
 }
 

@@ -16,7 +16,7 @@ var counted = []string{"api", "fsm", "hivehub", "mcp", "tenancy"}
 var excluded = []string{
 	"api/apitest", "api/apitest", // test helpers
 	"api/client", "api/types", // the client library
-	"api/packstream", "api/tagged", "api/transfer", "api/rest/openapi", // data formats
+	"api/codec/packstream", "api/codec/tagged", "api/transfer", "api/rest/openapi", // data formats
 	"mcp/advice", "mcp/embedding", "mcp/memory", // what tools do within one database
 }
 

@@ -2,7 +2,7 @@
 // fails below a minimum. counted.go lists what counts.
 //
 //	go run ./scripts/test/cover                         run the tests and print the table
-//	go run ./scripts/test/cover -missing api/meter      … and list the places in that package that no test covers
+//	go run ./scripts/test/cover -missing api/admission/meter      … and list the places in that package that no test covers
 //	go run ./scripts/test/cover -missing "" FILE…       the same from existing profiles made with -coverpkg
 package main
 

@@ -97,14 +97,14 @@ func TestLaws_CanFail(t *testing.T) {
 		{"graph/cypher/exec", module + "/tenancy"},
 		{"graph/cypher", module + "/graph/store"},
 		{"fsm/registry", module + "/graph/cypher"},
-		{"api/lane", "github.com/hashicorp/raft"},
+		{"api/txn/writequeue", "github.com/hashicorp/raft"},
 		{"fsm", "go.etcd.io/bbolt"},
 		{"api", "github.com/labstack/echo/v4"},
 		{"graph/value", module + "/graph"},
 		{"tenancy", module + "/graph/value"},
 		{"api/rest", module + "/mcp"},
 		{"api", module + "/graph/store"},
-		{"api/lane", module + "/scripts/test/planted"},
+		{"api/txn/writequeue", module + "/scripts/test/planted"},
 	} {
 		if len(lawsBroken(c.from, c.imported)) == 0 {
 			t.Errorf("%s importing %s breaks no law, want at least one", c.from, c.imported)

@@ -15,7 +15,7 @@ const maxMethods = 60
 // largeTypes has the limits of the types that exceed maxMethods. Lower a limit when its type is divided; never raise one.
 var largeTypes = map[string]int{
 	"api.Service":                110,
-	"api/meter.Meter":            70,
+	"api/admission/meter.Meter":  70,
 	"api/transfer/source.table":  110,
 	"cmd/nexus/cli.program":      170,
 	"fsm.Machine":                135,

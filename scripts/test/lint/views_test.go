@@ -15,16 +15,16 @@ var wholeDatabaseMethods = map[string]int{"Pin": 3, "Writable": 4, "Meta": 2, "D
 // closedToDataRoles has the directories and files that may call them, and what keeps a caller with a data role from there.
 var closedToDataRoles = map[string]string{
 	"api/admin/":                        "routes of operators",
-	"api/idempotency/":                  "admitRestricted drops the header",
-	"api/internal/cells/":               "an operator's move",
-	"api/internal/changes/":             "data.export",
-	"api/internal/databases/":           "database.read and database.write",
-	"api/internal/expirer/":             "it serves no request",
-	"api/internal/views/":               "it makes the views",
-	"api/lane/":                         "only writes enter a lane",
+	"api/query/idempotency/":            "admitRestricted drops the header",
+	"api/cells/":                        "an operator's move",
+	"api/query/changes/":                "data.export",
+	"api/query/databases/":              "database.read and database.write",
+	"api/query/expirer/":                "it serves no request",
+	"api/query/views/":                  "it makes the views",
+	"api/txn/writequeue/":               "only writes enter a lane",
 	"api/query/batches.go":              "cypher.write",
 	"api/query/bulk/":                   "data.import and data.export",
-	"api/query/internal/migrate/":       "its routes are not marked as filtered",
+	"api/query/migrate/":                "its routes are not marked as filtered",
 	"api/query/statement/serverinfo.go": "restrictedServer.Databases removes what it reads",
 }
 

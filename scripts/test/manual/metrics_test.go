@@ -16,7 +16,7 @@ var seriesName = regexp.MustCompile(`\bnexus_\w*`)
 // seriesInCode returns the names of the product's metrics, each with the file that declares it.
 //
 // A running node would not do as the source, because it exposes some series only with a hub, an archive or peers. Instead,
-// every string literal that begins with "nexus_" counts as a name. Tests in api/rest and api/health check what a node serves.
+// every string literal that begins with "nexus_" counts as a name. Tests in api/rest and api/admin/health check what a node serves.
 func seriesInCode(t *testing.T) map[string]string {
 	found := map[string]string{}
 	for _, name := range filesWith(t, ".go") {

@@ -19,15 +19,15 @@ var Table = []Threshold{
 	{"graph/readsetpairs.go", "maxReadPairs", 2, "all relationships of the start count as read"},
 	{"graph/readsetmarks.go", "shortList", 2, "a map finds the duplicates"},
 	{"graph/lockkey.go", "keptRecentWrites", 1, "the list is dropped between statements"},
-	{"api/tx/serializable.go", "cheapReplay", 2, "a transaction stays on its version while its reads hold"},
+	{"api/txn/tx/serializable.go", "cheapReplay", 2, "a transaction stays on its version while its reads hold"},
 	{"api/query/transaction/heldread.go", "maxReads", 2, "a transaction moves to the leader"},
-	{"api/internal/lock/strict.go", "maxMissed", 8, "an attempt counts only if it has held its locks"},
-	{"api/internal/lock/table.go", "largeMap", 2, "an emptied map is replaced"},
+	{"api/txn/lock/strict.go", "maxMissed", 8, "an attempt counts only if it has held its locks"},
+	{"api/txn/lock/table.go", "largeMap", 2, "an emptied map is replaced"},
 
 	// Parts and batches.
 	{"graph/eventstore.go", "maxBundleBytes", 100, "the events of a write go on in another bundle"},
-	{"api/lane/lanes.go", "maxBatchJobs", 2, "a lane begins another batch"},
-	{"api/lane/lanes.go", "maxBatchBytes", 4 << 10, "a lane begins another batch"},
+	{"api/txn/writequeue/lanes.go", "maxBatchJobs", 2, "a lane begins another batch"},
+	{"api/txn/writequeue/lanes.go", "maxBatchBytes", 4 << 10, "a lane begins another batch"},
 	{"raft/proposer/proposer.go", "maxEntryCommands", 2, "another log entry begins"},
 	{"fsm/apply.go", "maxBatchBytes", 2 << 10, "the store's batch is committed"},
 	{"fsm/ahead.go", "minAheadBytes", 1, "a follower looks for writes to compute ahead"},
@@ -40,9 +40,9 @@ var Table = []Threshold{
 	{"api/transfer/batch.go", "stepStatements", 2, "an import begins another step"},
 	{"api/transfer/batch.go", "stepMerges", 3, "an import begins another step"},
 	{"api/transfer/keys.go", "lookupPage", 3, "an import reads another page of keys"},
-	{"api/internal/cells/publish.go", "routesTogether", 2, "a cell publishes in another call"},
-	{"api/internal/cells/examine.go", "holdingsScanned", 2, "the home compares in another call"},
-	{"api/forward/relayvalues.go", "largeParameters", 32, "encoding parameters is scheduled like a query"},
+	{"api/cells/publish.go", "routesTogether", 2, "a cell publishes in another call"},
+	{"api/cells/examine.go", "holdingsScanned", 2, "the home compares in another call"},
+	{"api/leader/forward/relayvalues.go", "largeParameters", 32, "encoding parameters is scheduled like a query"},
 	{"api/query/statement/parse.go", "longQueryBytes", 64, "parsing is scheduled like a query"},
 
 	// Files and caches.

@@ -13,7 +13,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/tagged"
+	"github.com/hivellm/nexus/api/codec/tagged"
 	"github.com/hivellm/nexus/graph/value"
 	"github.com/hivellm/nexus/scripts/test/simulation/site"
 )

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hivellm/nexus/api/admin/health"
+	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/control"
-	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"

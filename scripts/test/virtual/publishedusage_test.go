@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/hivellm/nexus/api/admin/health"
 	"github.com/hivellm/nexus/api/apitest"
-	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/hivehub"
 )
 

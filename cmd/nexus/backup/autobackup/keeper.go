@@ -9,8 +9,8 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/hivellm/nexus/api/admin/health"
 	"github.com/hivellm/nexus/api/backup"
-	"github.com/hivellm/nexus/api/health"
 	"github.com/hivellm/nexus/cmd/nexus/backup/storage"
 	"github.com/hivellm/nexus/fsm"
 )

@@ -17,7 +17,7 @@ import (
 
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 
-	"github.com/hivellm/nexus/api/input"
+	"github.com/hivellm/nexus/api/codec/input"
 )
 
 // Store is a directory or a prefix. Names are relative to it and separated by slashes. It is safe for concurrent use.

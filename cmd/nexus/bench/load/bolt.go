@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/hivellm/nexus/api/packstream"
+	"github.com/hivellm/nexus/api/codec/packstream"
 	"github.com/hivellm/nexus/graph/value"
 )
 

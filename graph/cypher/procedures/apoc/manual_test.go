@@ -7,7 +7,7 @@ import (
 )
 
 // manual is the page that lists what is refused. It ends with a table that is made from the one in this package.
-const manual = "../../../docs/reference/apoc-refused.md"
+const manual = "../../../../docs/reference/apoc-refused.md"
 
 // TestManual_HasTheRefusals compares the table on the page with the one in this package, or writes it with -rewrite.
 func TestManual_HasTheRefusals(t *testing.T) {

@@ -1,5 +1,5 @@
 // Package expiry has what Cypher decides about expiry rules: who may create one, what a creation refuses, and why a rule waits.
-// Package graph stores the rules, and api/internal/expirer carries them out.
+// Package graph stores the rules, and api/query/expirer carries them out.
 package expiry
 
 import (

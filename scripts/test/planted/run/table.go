@@ -95,7 +95,7 @@ var table = []row{
 	{"held-reads-forgotten", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
 	// A transaction with locks moves to a later version whatever changed in what it read. Trigger: transfers through all nodes.
 	{"moved-unchecked", "R15", "./api", "TestTransactions_HistoryIsSerializable"},
-	{"merge-forgets-ignored", "R15", "./api/tx", "TestCommit_SeesWhatAnIgnoredNodeBecomes"},
+	{"merge-forgets-ignored", "R15", "./api/txn/tx", "TestCommit_SeesWhatAnIgnoredNodeBecomes"},
 	{"ends-unlocked", "R15", "./api", "TestReadCommitted_History"},
 	{"statements-stay-behind", "R15", "./api", "TestReadCommitted_History"},
 	// A free lock counts, although its holder has committed during the attempt. Trigger: a commit in the middle of a statement.
@@ -108,16 +108,16 @@ var table = []row{
 	{"locks-off", "R15", "./api", "TestLocks_NobodyFails"},
 	// A rebase takes the numbers that the draft gave new labels. Trigger: another write has given the same number to another label
 	// meanwhile.
-	{"rebase-with-draft-ids", "R15", "./api/tx", "TestCommit_BringsNamesNotNumbers"},
+	{"rebase-with-draft-ids", "R15", "./api/txn/tx", "TestCommit_BringsNamesNotNumbers"},
 	// What a transaction looked for and did not find is not noted. Trigger: two look for the same thing, find nothing, and make it.
-	{"absent-reads-untracked", "R15", "./api/tx", "TestCommit_AbsentReadsConflict"},
+	{"absent-reads-untracked", "R15", "./api/txn/tx", "TestCommit_AbsentReadsConflict"},
 	// A range that a transaction looked through, with an index or without, and found something in, is not noted. Trigger: two look at a
 	// range, and each adds to it.
-	{"ranges-untracked", "R15", "./api/tx", "TestCommit_RangeReadsConflict"},
+	{"ranges-untracked", "R15", "./api/txn/tx", "TestCommit_RangeReadsConflict"},
 	// That a transaction searched in a vector or full-text index is not noted. Trigger: a text changes that another search would find.
 	{"search-untracked", "R15", "./graph", "TestReadSet_NamesWhatDiffers"},
 	// The version of the schema is not compared. Trigger: a transaction looks for an index, finds none, and one is made.
-	{"schema-untracked", "R15", "./api/tx", "TestCommit_SchemaReadsConflict"},
+	{"schema-untracked", "R15", "./api/txn/tx", "TestCommit_SchemaReadsConflict"},
 	// That a property exists is asked of new nodes, not of those that lose it or get the label. Trigger: random statements under random
 	// constraints.
 	{"existence-of-new-nodes-only", "R15", "./graph", "TestConstraint_AgainstBruteForce"},
@@ -212,11 +212,11 @@ var table = []row{
 	// The checksums of an image are not compared. Trigger: a flipped bit in the file.
 	{"image-unchecked", "R18", "./fsm", "TestCache_ADamagedFileIsReplaced"},
 	// The vote of a node that found its own damage counts like any other. Trigger: two copies damaged alike.
-	{"damaged-vote-wins", "R18", "./api/digest", "TestJudge_ByMajorityOfTheVoters"},
+	{"damaged-vote-wins", "R18", "./api/cluster/digest", "TestJudge_ByMajorityOfTheVoters"},
 	// A majority of those who answered is enough. Trigger: one node silent, one of two damaged.
-	{"majority-of-answers", "R18", "./api/digest", "TestJudge_ByMajorityOfTheVoters"},
+	{"majority-of-answers", "R18", "./api/cluster/digest", "TestJudge_ByMajorityOfTheVoters"},
 	// A member that does not vote is not held against the majority. Trigger: a learner's copy is damaged.
-	{"learners-uncompared", "R18", "./api/digest", "TestJudge_LearnersAreComparedAndDoNotCount"},
+	{"learners-uncompared", "R18", "./api/cluster/digest", "TestJudge_LearnersAreComparedAndDoNotCount"},
 	// A write that a damaged record keeps from being applied stops the node. Trigger: the record of a cold database cannot be read.
 	{"damage-stops-node", "R18", "./fsm", "TestScenario_ATornRecordStopsItsDatabaseAlone"},
 	// A node takes another's store without the entries it has applied since. Trigger: the log goes on while the stream comes.
@@ -231,9 +231,9 @@ var table = []row{
 	// A derived key works without its parent. Trigger: the parent is revoked or rotated.
 	{"parent-unchecked", "LAW 5", "./api", "TestDerivedKey_EndsWithItsTimeOrItsParent"},
 	// A token that names a known key passes. Trigger: one token's signature under another's claims.
-	{"token-signature-unchecked", "LAW 5", "./api/internal/oauth", "TestVerify_RefusesWithTheReason"},
+	{"token-signature-unchecked", "LAW 5", "./api/admission/oauth", "TestVerify_RefusesWithTheReason"},
 	// Verified tokens stay cached when the keys change. Trigger: the issuer withdraws a key that has signed.
-	{"token-outlives-its-key", "LAW 5", "./api/internal/oauth", "TestVerify_FollowsTheRotationOfKeys"},
+	{"token-outlives-its-key", "LAW 5", "./api/admission/oauth", "TestVerify_FollowsTheRotationOfKeys"},
 	// A refusal leaves no record. Trigger: every kind of caller that a route refuses, on every route.
 	{"denial-not-audited", "LAW 5", "./api/rest", "TestDoor/Law5"},
 	// A sort does not look whether its query was ended. Trigger: a sort of many rows, its checkpoints counted.
@@ -330,9 +330,9 @@ var table = []row{
 	// A new lender reserves only the local tokens that it has allowed itself. Trigger: a node that is cut off with the old leader.
 	{"ledger-earlier-leave-forgotten", "ledger", "./tenancy/ledger", "TestLocal_NewLenderReservesTheTokensOfAllNodes"},
 	// Each round follows every tenant. Trigger: many idle tenants.
-	{"meter-visits-all", "ledger", "./api/meter", "TestRound_CostsNothingForIdleTenants"},
+	{"meter-visits-all", "ledger", "./api/admission/meter", "TestRound_CostsNothingForIdleTenants"},
 	// A node that starts does not read what earlier processes spent. Trigger: kills between two reports.
-	{"meter-file-forgotten", "R30", "./api/meter", "TestMeter_KillsLoseNothing"},
+	{"meter-file-forgotten", "R30", "./api/admission/meter", "TestMeter_KillsLoseNothing"},
 	// What can write is not charged at the door. Trigger: one call of every door.
 	{"charge-skipped", "R13", "./api/rest", "TestLimits_EachDoorIsChargedOnce"},
 	// A listed name is dialled wherever it leads. Trigger: the name resolves to loopback or a private network.
@@ -369,7 +369,7 @@ var table = []row{
 	// A node that is drained hands nothing over. Trigger: it has written audit records.
 	{"drain-drops-audit", "R32", "./scripts/test/simulation", "TestSimulation/drain_drops_audit_records"},
 	// Beyond its threshold, a read set keeps only the label of a look-up. Trigger: another write changes the property.
-	{"coarse-look-forgets-property", smallRule, "./api/tx", "TestCommit_IsTheSerialRun"},
+	{"coarse-look-forgets-property", smallRule, "./api/txn/tx", "TestCommit_IsTheSerialRun"},
 	// A restored cell publishes its tenants as if it knew them best. Trigger: a tenant was deleted or renamed since the backup.
 	{"restored-cell-taken-for-current", "restores", "./scripts/test/simulation", "TestSimulation/restored_cell_revives_names"},
 	// A rename only asks whether the name is free. Trigger: two cells ask at once.

@@ -94,7 +94,7 @@ step("dropped files show their mapping, which is edited before anything is writt
 });
 
 step("a sheet of a workbook is left out, and taken back", async (page) => {
-  await page.locator("input[type=file]").setInputFiles("../../internal/cli/testdata/workbooks/sheets.xlsx");
+  await page.locator("input[type=file]").setInputFiles("../../cli/testdata/workbooks/sheets.xlsx");
   await says("2 nodes, 1 relationship");
   await click("Leave out this sheet", region("sheets.xlsx/Knows"));
   await says("2 nodes, 0 relationships");

@@ -1,0 +1,105 @@
+package writequeue
+
+import (
+	"errors"
+
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+)
+
+// A write is admitted by all that it adds to a disk (R28). Its events may be far larger than its change, and those of a delete hold all
+// that it deletes. A delete must get through nevertheless, so it goes without its events if they do not fit, and their stream ends.
+//
+// An example: a disk has 20 MiB left, and a tenant deletes 60 MiB of documents. The write ends the stream, which also frees its earlier
+// events. Readers get CURSOR_INVALID. An update with as many events would have been refused, and the stream would go on.
+
+// eventCopies is how often a disk holds an event at first: in the Raft log, and in the store. The room that compactions need is
+// set aside already (reserve.Reserve.SetCompactionBytes).
+const eventCopies = 2
+
+// errNoRoomForEvents means that the disks have filled while a delete wrote its events. Run executes it again without them.
+var errNoRoomForEvents = errors.New("the disks have no room for the events of the write")
+
+// checkCapacity rejects a write, or its next part, that does not fit on a voter's disk or into this node's memory (R21). The write has
+// begun on base.
+func (l *lane) checkCapacity(base *graph.Graph, p graph.Part) error {
+	before, on, after := base.Meta(), p.On.Meta(), p.Built.Meta()
+	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
+	if short := l.set.config.Node.CheckDisks(); short != nil {
+		if grows {
+			return short
+		}
+		if err := l.claimForLog(&p.Changes, on, after); err != nil {
+			return err
+		}
+	}
+	if err := l.claimForEvents(before, on, after); err != nil {
+		return err
+	}
+	return l.set.config.Machine.Indexer().AwaitRoom(l.alive, l.place, base, p.Built)
+}
+
+// smallChangeBytes is the size up to which the reserve of a disk covers the changes of a write in the log.
+const smallChangeBytes = 4 << 10
+
+// claimForLog claims room for what changes take in the log, beyond what they free and beyond their events. They may be large although the
+// data does not grow, as when a statement deletes what it has created. Those of a delete are smaller than what it frees.
+func (l *lane) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
+	logged := uint64(len(changes.Ops))
+	for _, name := range changes.Strings {
+		logged += uint64(len(name))
+	}
+	covered := smallChangeBytes + from.Bytes - min(from.Bytes, to.Bytes) + to.Capture.Bytes - min(to.Capture.Bytes, from.Capture.Bytes)
+	if logged <= covered {
+		return nil
+	}
+	return l.set.config.Node.ClaimRoom(l.place.Tenant, logged-covered)
+}
+
+// claimForEvents claims room for the events that a write or its part appends between two versions.
+func (l *lane) claimForEvents(base, from, to graph.Meta) error {
+	if to.Capture.Bytes <= from.Capture.Bytes || to.Capture.First != from.Capture.First && from.Capture.Mode != graph.CaptureOff {
+		return nil // a move that begins a stream anew takes over its source's count
+	}
+	err := l.set.config.Node.ClaimRoom(l.place.Tenant, eventCopies*(to.Capture.Bytes-from.Capture.Bytes))
+	if err != nil && to.Bytes < base.Bytes {
+		return errNoRoomForEvents
+	}
+	return err
+}
+
+// freeingRewriteBytes is how much a write may rewrite without a claim if it frees as much. So a full disk lets through the removal
+// of large properties, and a delete that updates a counter.
+const freeingRewriteBytes = 1 << 20
+
+// claimForRewrites claims room for the records that a write or its part stores again. The write has begun on base, and this part
+// on on. layered is nil, or sums up the parts: their records wait in a layer, and are all stored once more when that is merged.
+func (l *lane) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
+	rewritten, err := dryRun.RewrittenBytes(on)
+	if err != nil || rewritten == 0 {
+		return err
+	}
+	var later uint64
+	if layered != nil {
+		*layered += rewritten
+		later = *layered
+	}
+	if freed := base.Bytes - min(base.Bytes, dryRun.Meta().Bytes); max(rewritten, later) <= min(freed, freeingRewriteBytes) {
+		return nil
+	}
+	return l.set.config.Node.ClaimRewrite(l.place.Tenant, rewritten, later)
+}
+
+// maxEventBytes returns the size of events beyond which a job's write to base goes without them.
+func (l *lane) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) uint64 {
+	account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant)
+	switch {
+	case !ok:
+		return 0
+	case draft.Graph().Meta().Bytes >= base.Meta().Bytes:
+		return fsm.EventLimit(account.Limits)
+	case job.withoutEvents:
+		return 0
+	}
+	return min(fsm.EventLimit(account.Limits), l.set.config.Node.UnclaimedRoomBytes(l.place.Tenant)/eventCopies)
+}

@@ -1,0 +1,182 @@
+package writequeue
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+
+	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/cypher"
+)
+
+// maxReserved limits how far reserved ids may run ahead of the ids in use, because package graph rejects a new id that
+// is further ahead.
+const maxReserved = 1 << 23
+
+// ErrReserved means that a database has reached the limit on reserved but unused ids.
+var ErrReserved = apierror.Overload("ids", "uncommitted transactions have reserved too many ids of this database: "+
+	"create a node or relationship outside a transaction to advance the id counter")
+
+// reservation is a request for a block of node or relationship ids.
+type reservation struct {
+	kind  graph.EntityKind
+	count uint64
+	block graph.Block // the reserved block, set on success
+}
+
+// Reserve reserves a block of node or relationship ids in a database, which later writes will not allocate. It returns
+// at once unless a batch is executing, in which case the request is queued like a write. Reservations end with the term
+// (R14).
+func (l *Lanes) Reserve(ctx context.Context, term uint64, place fsm.Place, kind graph.EntityKind, count uint64) (graph.Block, error) {
+	wanted := &reservation{kind: kind, count: count}
+	if done, err := l.existingLane(term, place).tryReserve(wanted); done {
+		return wanted.block, err
+	}
+	job := &Job{reservation: wanted}
+	rand.Read(job.Request[:]) // never fails
+	if _, err := l.Run(ctx, term, place, job); err != nil {
+		return graph.Block{}, err
+	}
+	return wanted.block, nil
+}
+
+// existingLane returns a database's lane for a term, or nil if it has none.
+func (l *Lanes) existingLane(term uint64, place fsm.Place) *lane {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.term != term {
+		return nil
+	}
+	return l.lanes[place]
+}
+
+// publishFreeIDs records the next free ids of the last executed version, so that reservations can be served without
+// queueing. A nil version makes them queue again.
+func (l *lane) publishFreeIDs(last *graph.Graph) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.free = nil
+	if last != nil {
+		next := nextIDs(last.Meta())
+		l.free = &next
+	}
+}
+
+// tryReserve serves a reservation without queueing. It returns false if the lane is executing a batch.
+func (l *lane) tryReserve(wanted *reservation) (done bool, err error) {
+	if l == nil {
+		return false, nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.free == nil || l.closed {
+		return false, nil
+	}
+	free := *l.free
+	if applied, err := l.set.config.Machine.Meta(l.place.Tenant, l.place.Database); err == nil { // a swap advances the ids without a batch
+		for kind, next := range nextIDs(applied) {
+			free[kind] = max(free[kind], next)
+		}
+	}
+	return true, l.reserveBlock(wanted, free)
+}
+
+// ReleaseIDs makes the unused remainders of reserved id blocks available again. It does not wait. If the term has ended
+// or the queue is full, it does nothing.
+func (l *Lanes) ReleaseIDs(term uint64, place fsm.Place, unused [2]graph.Block) {
+	job := &Job{Unused: unused, releasesIDs: true}
+	if l.existingLane(term, place).tryReleaseIDs(job) {
+		return
+	}
+	rand.Read(job.Request[:]) // never fails
+	_, _, _ = l.enqueue(context.Background(), term, place, job)
+}
+
+// handleIDRequest serves a job that only reserves or releases ids, and so needs no command. It returns false for any
+// other job.
+func (l *lane) handleIDRequest(t *ticket, current *graph.Graph) (done bool) {
+	switch {
+	case t.job.reservation != nil:
+		l.reserve(t, current)
+	case t.job.releasesIDs:
+		l.releaseIDs(t.job)
+		t.answer(Result{}, nil)
+	default:
+		return false
+	}
+	return true
+}
+
+func (l *lane) reserve(t *ticket, current *graph.Graph) {
+	t.answer(Result{}, l.reserveBlock(t.job.reservation, nextIDs(current.Meta())))
+}
+
+// reserveBlock reserves a block above all ids that are in use or already reserved.
+func (l *lane) reserveBlock(r *reservation, next [2]uint64) error {
+	first := max(next[r.kind], l.reserved[r.kind])
+	if first+r.count > next[r.kind]+maxReserved {
+		return ErrReserved
+	}
+	r.block = graph.Block{First: first, Count: r.count}
+	l.reserved[r.kind] = first + r.count
+	return nil
+}
+
+func nextIDs(meta graph.Meta) [2]uint64 {
+	return [2]uint64{graph.NodeEntity: meta.NextNode, graph.RelationshipEntity: meta.NextRelationship}
+}
+
+// freeIDs returns the lowest node and relationship ids that are neither in use nor reserved.
+func (l *lane) freeIDs(meta graph.Meta) [2]uint64 {
+	free := nextIDs(meta)
+	for kind := range free {
+		free[kind] = max(free[kind], l.reserved[kind])
+	}
+	return free
+}
+
+// skipReserved makes a draft allocate its ids above all reserved blocks.
+func (l *lane) skipReserved(draft *graph.Draft, meta graph.Meta) {
+	next := nextIDs(meta)
+	if l.reserved[graph.NodeEntity] <= next[graph.NodeEntity] && l.reserved[graph.RelationshipEntity] <= next[graph.RelationshipEntity] {
+		return
+	}
+	draft.UseIDs(max(next[graph.NodeEntity], l.reserved[graph.NodeEntity]),
+		max(next[graph.RelationshipEntity], l.reserved[graph.RelationshipEntity]))
+}
+
+// tryReleaseIDs releases a job's unused ids without queueing. It returns false if the lane is executing a batch.
+func (l *lane) tryReleaseIDs(job *Job) bool {
+	if l == nil {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.free != nil {
+		l.releaseIDs(job)
+	}
+	return l.free != nil
+}
+
+// releaseIDs releases the job's unused id blocks, provided that no higher block has been reserved since. It clears
+// Job.Unused, so that executing the job again does not release them twice.
+func (l *lane) releaseIDs(job *Job) {
+	for kind, block := range job.Unused {
+		if block.Count > 0 && block.First+block.Count == l.reserved[kind] {
+			l.reserved[kind] = block.First
+		}
+	}
+	job.Unused = [2]graph.Block{}
+}
+
+// runDraft calls Job.Draft, and turns a panic into an error.
+func runDraft(job *Job, on *graph.Graph, draft *graph.Draft) (summary cypher.Summary, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("write a draft: panic: %v", p)
+		}
+	}()
+	return job.Draft(on, draft)
+}

@@ -1,0 +1,199 @@
+package writequeue
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/txn/lock"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/graph"
+)
+
+// lane is the write queue of one database in one Raft term.
+type lane struct {
+	set   *Lanes
+	place fsm.Place
+	term  uint64
+	// alive is cancelled when the lane is closed.
+	alive context.Context
+	end   context.CancelFunc
+	locks *lock.Table
+	// batching holds one item while a batch is executed or in flight.
+	batching chan struct{}
+
+	mu      sync.Mutex // guards queue, working and closed
+	queue   []*ticket
+	working bool
+	closed  bool
+
+	// indexesReady records that the database's indexes have been built in this term. Only the worker goroutine uses it.
+	indexesReady bool
+	// refused means that Raft did not append a command of the last batch, although the term goes on.
+	refused bool
+	// sequence is the sequence number of the last version stamp issued. Only the worker goroutine uses it.
+	sequence uint64
+	// batchJobs is the maximum number of jobs in the next batch. Only the worker goroutine uses it.
+	batchJobs int
+	// batchTime is the maximum execution time of the next batch. Only the worker goroutine uses it.
+	batchTime time.Duration
+	// summary caches the encoded summary of the previous write. Only the worker goroutine uses it.
+	summary lastSummary
+	// lockOwners are pinned for the batch in flight. Only the worker goroutine uses it.
+	lockOwners []*lock.Owner
+	// free holds the lowest ids that no executed write has used, indexed by graph.EntityKind. It is nil while a batch
+	// is executing. mu guards it.
+	free *[2]uint64
+	// reserved holds the lowest ids above all reserved blocks. The worker goroutine owns it while free is nil, and mu
+	// guards it otherwise.
+	reserved [2]uint64
+}
+
+func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
+	alive, end := context.WithCancel(context.Background())
+	l := &lane{set: set, place: place, term: term, alive: alive, end: end, batching: make(chan struct{}, 1), batchJobs: maxBatchJobs, batchTime: minBatchTime}
+	l.locks = lock.NewTable(&set.locks)
+	l.locks.Obsolete = l.checkWritable
+	return l
+}
+
+// push queues a ticket and starts a worker if the lane has none. The caller holds Lanes.mu, so the lane cannot be
+// closed concurrently.
+func (l *lane) push(t *ticket) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.queue) >= maxQueue {
+		return ErrQueueFull
+	}
+	l.queue = append(l.queue, t)
+	if !l.working {
+		l.working = true
+		l.set.workers.start(l.work)
+	}
+	return nil
+}
+
+// dequeue yields queued tickets for as long as hasRoom returns true. The caller must answer or requeue every ticket
+// that it receives. hasRoom is checked before a ticket is removed, so that none is dropped.
+func (l *lane) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
+	return func(take func(*ticket) bool) {
+		for hasRoom() {
+			t := l.pop()
+			if t == nil || !take(t) {
+				return
+			}
+		}
+	}
+}
+
+// pop removes the first queued ticket, or returns nil. Only dequeue calls it.
+func (l *lane) pop() *ticket {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.queue) == 0 {
+		return nil
+	}
+	t := l.queue[0]
+	l.queue[0] = nil
+	l.queue = l.queue[1:]
+	return t
+}
+
+// requeue puts tickets back at the front of the queue, preserving their order (R11). If the lane is closed, it fails
+// them with leader.ErrNotTaken.
+func (l *lane) requeue(tickets []*ticket) {
+	l.mu.Lock()
+	closed := l.closed
+	if !closed {
+		l.queue = slices.Concat(tickets, l.queue)
+	}
+	l.mu.Unlock()
+	if closed {
+		failAll(tickets, leader.ErrNotTaken)
+	}
+}
+
+// remove deletes a ticket from the queue. It returns false if the ticket is no longer queued.
+func (l *lane) remove(t *ticket) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	i := slices.Index(l.queue, t)
+	if i < 0 {
+		return false
+	}
+	l.queue = slices.Delete(l.queue, i, i+1)
+	return true
+}
+
+func (l *lane) close() {
+	l.mu.Lock()
+	l.closed = true
+	queued := l.queue
+	l.queue = nil
+	l.mu.Unlock()
+	l.end()
+	l.locks.Close(leader.ErrNotTaken)
+	failAll(queued, leader.ErrNotTaken)
+}
+
+// work processes batches until the queue is empty. It is the only goroutine that executes writes for this database in
+// this term.
+func (l *lane) work() {
+	for l.hasWork() {
+		l.batching <- struct{}{}
+		l.batch()
+		<-l.batching
+		if l.refused {
+			l.refused = false
+			select {
+			case <-l.alive.Done():
+			case <-time.After(refusedPause):
+			}
+		}
+	}
+}
+
+// refusedPause is the wait before jobs are executed again that Raft has refused, as it does all through a leadership transfer.
+// The end of the term ends the wait.
+const refusedPause = 20 * time.Millisecond
+
+func (l *lane) batch() {
+	defer l.unpinLocks()
+	b := l.compute()
+	defer b.pinned.Release()
+	if b.large != nil {
+		b.large.end()
+		return
+	}
+	began := time.Now()
+	l.propose(b)
+	l.settle(b)
+	l.batchTime = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
+}
+
+// hasWork reports whether the queue holds any tickets. If it does not, the lane is marked idle and its worker must
+// return.
+func (l *lane) hasWork() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.working = len(l.queue) > 0
+	return l.working
+}
+
+// nextStamp returns a new version stamp, a pair of term and sequence number. Stamps only increase and are never reused.
+func (l *lane) nextStamp(applied graph.Stamp) graph.Stamp {
+	if applied.Term == l.term && applied.Sequence > l.sequence {
+		l.sequence = applied.Sequence
+	}
+	l.sequence++
+	return graph.Stamp{Term: l.term, Sequence: l.sequence}
+}
+
+func failAll(tickets []*ticket, err error) {
+	for _, t := range tickets {
+		t.answer(Result{}, err)
+	}
+}

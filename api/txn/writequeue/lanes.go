@@ -1,0 +1,225 @@
+package writequeue
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/api/txn/lock"
+	"github.com/hivellm/nexus/api/txn/running"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/raft"
+	"github.com/hivellm/nexus/tenancy"
+)
+
+// Limits of a lane's queue and batches. A batch ends when the queue is empty, at maxBatchBytes, at maxBatchJobs, or
+// after executing for twice as long as the previous batch took to commit, clamped to minBatchTime and maxBatchTime
+// (R7). The time limit follows the commit latency because a job that misses a batch waits for a whole commit.
+const (
+	maxQueue      = 4096
+	maxBatchJobs  = 1024
+	maxBatchBytes = 4 << 20
+	minBatchTime  = 2 * time.Millisecond
+	maxBatchTime  = 10 * time.Millisecond
+)
+
+// Config holds the dependencies and settings of Lanes.
+type Config struct {
+	Machine *fsm.Machine
+	Node    *raft.Node
+	// Running accounts for the jobs that have an Owner.
+	Running *running.Table
+	Logger  *slog.Logger
+	// NowMs returns the wall clock in Unix milliseconds. It is the timestamp of the commands that this leader proposes
+	// (R29).
+	NowMs func() int64
+	// LockWait limits how long a statement waits for locks. Zero selects lock.DefaultWait, and a negative value
+	// disables locking. Neither applies at read committed.
+	LockWait time.Duration
+}
+
+// Lanes holds the write queues of all databases for the Raft term that this node leads. It is safe for concurrent use.
+type Lanes struct {
+	config Config
+	began  time.Time
+	// proposed is the time of the last proposed batch of ordinary writes, in nanoseconds since began. Large writes use
+	// it to detect contention.
+	proposed atomic.Int64
+	locks    lock.Settings
+	// changingIDForm has the ids of the tenants for which ChangeIDForm is running.
+	changingIDForm sync.Map
+	// replacing has the places of the databases that are being replaced.
+	replacing sync.Map
+
+	mu         sync.Mutex // guards the fields below
+	term       uint64     // 0 while this node is not the leader
+	workers    *workers
+	lanes      map[fsm.Place]*lane
+	inFlight   map[idempotencyScope]*ticket
+	goroutines sync.WaitGroup
+}
+
+// idempotencyScope identifies an idempotency key. Keys are unique within a tenant (R10).
+type idempotencyScope struct {
+	tenant tenancy.ID
+	key    string
+}
+
+// New returns a set of lanes that rejects all jobs until Open is called.
+func New(config Config) *Lanes {
+	return &Lanes{config: config, began: time.Now(), locks: lock.Settings{Wait: cmp.Or(config.LockWait, lock.DefaultWait)}}
+}
+
+// Open starts accepting jobs for a term. Call it only after this node has become leader and has applied the term's
+// TermStart command (R1).
+func (l *Lanes) Open(term uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.term == term {
+		return
+	}
+	l.closeLocked()
+	l.term, l.workers = term, newWorkers(&l.goroutines)
+	l.lanes = map[fsm.Place]*lane{}
+	l.inFlight = map[idempotencyScope]*ticket{}
+}
+
+// Close stops accepting jobs. Queued jobs fail with leader.ErrNotTaken, and jobs that were already proposed still wait
+// for their outcome (R2, R10).
+func (l *Lanes) Close() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.closeLocked()
+}
+
+// Wait blocks until all goroutines of closed lanes have exited.
+func (l *Lanes) Wait() { l.goroutines.Wait() }
+
+// closeLocked closes all lanes of the current term. The caller holds mu.
+func (l *Lanes) closeLocked() {
+	for _, one := range l.lanes {
+		one.close()
+	}
+	if l.workers != nil {
+		l.workers.close()
+	}
+	l.term, l.workers, l.lanes, l.inFlight = 0, nil, nil, nil
+}
+
+// Term returns the Raft term for which the lanes accept jobs, or 0 if they are closed.
+func (l *Lanes) Term() uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.term
+}
+
+// runOnce queues a job and waits for its result. It returns errLocked instead of waiting for locks.
+func (l *Lanes) runOnce(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
+	for {
+		t, first, err := l.enqueue(ctx, term, place, job)
+		if err != nil {
+			return Result{}, err
+		}
+		if first {
+			return l.await(ctx, place, t)
+		}
+		select { // a write with the same idempotency key is in progress: wait for it, then retry to read its record
+		case <-t.done:
+		case <-ctx.Done():
+			return Result{}, leader.ErrUnknownOutcome
+		}
+	}
+}
+
+func (l *Lanes) await(ctx context.Context, place fsm.Place, t *ticket) (Result, error) {
+	defer l.clearInFlight(place.Tenant, t)
+	select {
+	case <-t.done:
+	case <-ctx.Done():
+		if l.withdraw(place, t) {
+			t.answer(Result{}, ErrExpired)
+		} else {
+			select { // an executing job notices the cancellation itself, and fails without effect
+			case <-t.done:
+			case <-t.proposed:
+				t.waitFor(t.job.Patience)
+				t.answer(Result{}, leader.ErrUnknownOutcome)
+			}
+		}
+		<-t.done
+	}
+	return t.result, t.err
+}
+
+// enqueue adds the job to its database's queue. If a write with the same idempotency key is already in progress, it
+// returns that write's ticket instead, with first set to false.
+func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *Job) (t *ticket, first bool, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if term == 0 || l.term != term {
+		return nil, false, leader.ErrNotTaken
+	}
+	if job.Idempotency != nil {
+		if other, ok := l.inFlight[idempotencyScope{place.Tenant, job.Idempotency.Key}]; ok {
+			return other, false, nil
+		}
+	}
+	t = newTicket(ctx, job)
+	one := l.lane(place)
+	if job.locks == nil {
+		job.locks = l.locksOf(job, one)
+	}
+	if err := one.push(t); err != nil {
+		return nil, false, err
+	}
+	if job.Idempotency != nil {
+		l.inFlight[idempotencyScope{place.Tenant, job.Idempotency.Key}] = t
+	}
+	return t, true, nil
+}
+
+// lane returns a database's lane, creating it if necessary. The caller holds mu.
+func (l *Lanes) lane(place fsm.Place) *lane {
+	one, ok := l.lanes[place]
+	if !ok {
+		one = newLane(l, place, l.term)
+		l.lanes[place] = one
+	}
+	return one
+}
+
+func (l *Lanes) clearInFlight(tenant tenancy.ID, t *ticket) {
+	if t.job.Idempotency == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	id := idempotencyScope{tenant, t.job.Idempotency.Key}
+	if l.inFlight[id] == t {
+		delete(l.inFlight, id)
+	}
+}
+
+func (l *Lanes) withdraw(place fsm.Place, t *ticket) bool {
+	l.mu.Lock()
+	one := l.lanes[place]
+	l.mu.Unlock()
+	return one != nil && one.remove(t)
+}
+
+// Queued returns the number of writes in a database's queue, excluding the batch in flight.
+func (l *Lanes) Queued(place fsm.Place) int {
+	l.mu.Lock()
+	one := l.lanes[place]
+	l.mu.Unlock()
+	if one == nil {
+		return 0
+	}
+	one.mu.Lock()
+	defer one.mu.Unlock()
+	return len(one.queue)
+}

@@ -1,0 +1,161 @@
+package writequeue
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hivellm/nexus/api/leader"
+	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/raft/proposer"
+)
+
+// propose registers a watch for each command in the batch, then proposes the commands to Raft in order. A command that
+// is still waiting for room in the proposal queue when the lane closes is never appended to the log.
+func (l *lane) propose(b *batch) {
+	machine := l.set.config.Machine
+	var writes []*member
+	var commands [][]byte
+	for _, m := range b.members {
+		if m.write != nil || m.after != nil {
+			m.ticket.markProposed()
+		}
+		if m.write == nil {
+			continue
+		}
+		m.watch = machine.Watches().Add(m.write.Request, l.term)
+		machine.Offers().Offer(m.dryRun)
+		writes, commands = append(writes, m), append(commands, m.encoded)
+	}
+	if len(commands) > 0 {
+		l.set.proposed.Store(int64(time.Since(l.set.began)))
+	}
+	for i, proposal := range l.set.config.Node.ProposeAll(l.alive, commands, l.term) {
+		writes[i].proposal = proposal
+	}
+}
+
+// settle waits until every command in the batch has been applied, has been rejected, or is known not to be in the log.
+// It answers the finished jobs, and puts those that must be executed again at the front of the queue.
+func (l *lane) settle(b *batch) {
+	var again []*ticket
+	var unproposed []*member
+	for _, m := range b.members {
+		switch {
+		case m.write != nil:
+			if l.await(m) {
+				again = append(again, m.ticket)
+			}
+		case m.after == nil:
+			unproposed = append(unproposed, m)
+		case m.after.applied:
+			m.result.Index = m.after.result.Index
+			m.ticket.answer(m.result, m.err)
+		default:
+			again = append(again, m.ticket)
+		}
+	}
+	l.confirmAndAnswer(unproposed)
+	if len(again) == 0 {
+		l.batchJobs = min(2*l.batchJobs, maxBatchJobs)
+		return
+	}
+	l.batchJobs = 1 // shrink the next batch: a rejected write, as at a full quota, wastes the work of all jobs after it
+	l.requeue(again)
+}
+
+// await waits for the outcome of one command (R10) and answers its job. It returns true instead if the command had no
+// effect and the job must be executed again.
+func (l *lane) await(m *member) (again bool) {
+	defer m.watch.Cancel()
+	select {
+	case <-m.watch.Done():
+	case <-m.proposal.Done():
+		if m.proposal.Wait(context.Background()).Kind == proposer.NotAppended {
+			return l.notAppended(m)
+		}
+		<-m.watch.Done() // the command may be in the log, so only the state machine knows its outcome
+	}
+	return l.outcome(m, m.watch.Outcome())
+}
+
+func (l *lane) outcome(m *member, outcome fsm.WatchOutcome) (again bool) {
+	switch outcome.Kind {
+	case fsm.OutcomeApplied:
+		return l.applied(m, outcome.Result)
+	case fsm.OutcomeLaterTerm:
+		m.ticket.answer(Result{}, leader.ErrNotTaken)
+	default: // a snapshot replaced the log entries, or the node is stopping or cut off
+		m.ticket.answer(l.recorded(m.ticket.job.Idempotency))
+	}
+	return false
+}
+
+// recorded returns the result of a write that this node did not see applied. Without an idempotency record, the outcome
+// is unknown.
+func (l *lane) recorded(key *command.IdempotencyKey) (Result, error) {
+	if key != nil {
+		if result, found, err := Replay(l.set.config.Machine, l.place, key); found {
+			return result, err
+		}
+	}
+	return Result{}, leader.ErrUnknownOutcome
+}
+
+func (l *lane) applied(m *member, r fsm.Result) (again bool) {
+	switch {
+	case errors.Is(r.Err, fsm.ErrConflict):
+		return true
+	case r.Replay != nil:
+		m.ticket.answer(replayed(r.Replay))
+	case r.Err != nil:
+		m.ticket.answer(Result{}, r.Err)
+	default:
+		m.applied = true
+		l.locks.NoteWrite(m.ticket.job.locks)
+		m.ticket.job.locks.Applied()
+		m.result.Index = r.Index
+		m.ticket.answer(m.result, m.err)
+	}
+	return false
+}
+
+// notAppended handles a command that is known never to have entered the log. The job is executed again here if the term
+// has not ended, and is otherwise retried on the next leader (docs/decisions/replication.md).
+func (l *lane) notAppended(m *member) (again bool) {
+	l.set.config.Machine.Offers().Withdraw(l.place.Tenant, l.place.Database, m.write.Changes.Stamp)
+	if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {
+		l.refused = true
+		return true
+	}
+	m.ticket.answer(Result{}, leader.ErrNotTaken)
+	return false
+}
+
+// confirmAndAnswer answers jobs that read the applied version and proposed nothing. It first confirms with a quorum,
+// once for all of them, that the lane's term is still current (R9): a newer leader may have acknowledged writes that
+// this node has not seen. A job whose context ends before the confirmation fails with leader.ErrNotTaken.
+func (l *lane) confirmAndAnswer(members []*member) {
+	if len(members) == 0 {
+		return
+	}
+	timely := make([]func() bool, len(members))
+	for i, m := range members {
+		timely[i] = context.AfterFunc(m.ticket.ctx, func() { m.ticket.answer(Result{}, leader.ErrNotTaken) })
+	}
+	l.set.goroutines.Go(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), roundTimeout)
+		defer cancel()
+		index, err := l.set.config.Node.ConfirmTerm(ctx, l.term)
+		for i, m := range members {
+			timely[i]()
+			if err != nil { // leadership is not confirmed; the job changed nothing, so it is safe to retry
+				m.ticket.answer(Result{}, leader.ErrNotTaken)
+				continue
+			}
+			m.result.Index = index
+			m.ticket.answer(m.result, m.err)
+		}
+	})
+}
