@@ -27,7 +27,7 @@ func BenchmarkAdmission(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		made, err := node.Service.Components().Keys.Create(b.Context(), c.Operator(b, node), keys.Spec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryFunction()})
+		made, err := node.Service.Components().Keys.Create(b.Context(), c.Operator(b, node), keys.Spec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryPermission()})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -37,7 +37,7 @@ func BenchmarkAdmission(b *testing.B) {
 			admit := func() error {
 				p, err := node.Service.Authenticate(made.Text)
 				if err == nil {
-					err = node.Service.Allow(p, tenancy.FunctionCypherRead)
+					err = node.Service.Allow(p, tenancy.PermissionCypherRead)
 				}
 				if err == nil {
 					request.Principal = p

@@ -25,12 +25,12 @@ func (s *Service) Reauthenticate(credential tenancy.Credential) (tenancy.Princip
 
 // Observer admits an operator who wants to look at a node whose keys are stale. The principal must be used for that
 // function only.
-func (s *Service) Observer(credential string, f tenancy.Function) (tenancy.Principal, bool) {
+func (s *Service) Observer(credential string, f tenancy.Permission) (tenancy.Principal, bool) {
 	return s.gate.Observer(credential, f)
 }
 
 // Allow checks that the principal may use a function. Errors are *refusal.Error.
-func (s *Service) Allow(p tenancy.Principal, f tenancy.Function) error { return s.gate.Allow(p, f) }
+func (s *Service) Allow(p tenancy.Principal, f tenancy.Permission) error { return s.gate.Allow(p, f) }
 
 // Pipeline returns what admits, counts, times and audits requests. It is for the frontends of this module.
 func (s *Service) Pipeline() *lifecycle.Pipeline { return s.pipeline }

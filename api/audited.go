@@ -21,8 +21,8 @@ const (
 
 // serveAuditLog registers the calls by which other nodes read this node's audit log.
 func (s *Service) serveAuditLog() {
-	s.node.HandleCall(methodAudit, tenancy.FunctionPeerAudit, s.serveAudit)
-	s.node.HandleCall(methodAuditHead, tenancy.FunctionPeerAudit, s.serveAuditHead)
+	s.node.HandleCall(methodAudit, tenancy.PermissionPeerAudit, s.serveAudit)
+	s.node.HandleCall(methodAuditHead, tenancy.PermissionPeerAudit, s.serveAuditHead)
 }
 
 // Names of recorded acts that are not functions.
@@ -67,7 +67,7 @@ func (s *authFailures) take() int64 {
 
 // Audited refuses a function while its use could not be recorded. Looking at a node's health and steering the cluster are
 // always allowed. Errors are *apierror.Error.
-func (s *Service) Audited(f tenancy.Function) error {
+func (s *Service) Audited(f tenancy.Permission) error {
 	if s.audit == nil || members.Steers(f) {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (s *Service) Audited(f tenancy.Function) error {
 }
 
 // unrecorded lists functions whose successful use is not recorded: probes come every second and change nothing.
-var unrecorded = map[string]bool{tenancy.FunctionHealthRead.Name(): true, tenancy.FunctionMetricsRead.Name(): true}
+var unrecorded = map[string]bool{tenancy.PermissionHealthRead.Name(): true, tenancy.PermissionMetricsRead.Name(): true}
 
 // Record records a finished request. It may block until the log has space.
 func (s *Service) Record(r audit.Record) {
@@ -87,7 +87,7 @@ func (s *Service) Record(r audit.Record) {
 		return
 	case r.Outcome == audit.OK && unrecorded[r.Function]:
 		return
-	case r.Function == tenancy.FunctionClusterRead.Name() && s.audit.Check() != nil:
+	case r.Function == tenancy.PermissionClusterRead.Name() && s.audit.Check() != nil:
 		return // it would wait for the disk, and the status is how an operator learns of that
 	case r.Function == actAuthenticate && !s.authFailures.ownRecord(r.Time):
 		return

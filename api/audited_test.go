@@ -103,8 +103,8 @@ func TestAudit_RefusesRequestsThatItCannotRecord(t *testing.T) {
 			t.Fatal("the log keeps accepting records without its directory")
 		}
 	}
-	wantSaid(t, "a query", n.Service.Audited(tenancy.FunctionCypherRead), apierror.Overloaded, "audit")
-	if err := n.Service.Audited(tenancy.FunctionClusterWrite); err != nil {
+	wantSaid(t, "a query", n.Service.Audited(tenancy.PermissionCypherRead), apierror.Overloaded, "audit")
+	if err := n.Service.Audited(tenancy.PermissionClusterWrite); err != nil {
 		t.Errorf("steering the cluster was refused: %v", err)
 	}
 	if figure(n, "nexus_audit_refusing") != 1 {
@@ -113,7 +113,7 @@ func TestAudit_RefusesRequestsThatItCannotRecord(t *testing.T) {
 	if err := os.Rename(away, n.AuditDir()); err != nil {
 		t.Fatal(err)
 	}
-	apitest.WaitFor(t, "queries again", func() bool { return n.Service.Audited(tenancy.FunctionCypherRead) == nil })
+	apitest.WaitFor(t, "queries again", func() bool { return n.Service.Audited(tenancy.PermissionCypherRead) == nil })
 	if err := n.Audit.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +131,7 @@ func TestAudit_MayBeOff(t *testing.T) {
 	n := c.Nodes[0]
 	must(t, n, key, "CREATE (:A)")
 	n.Service.Record(audit.Record{Time: time.Now(), Function: "cypher.write", Outcome: audit.OK})
-	if err := n.Service.Audited(tenancy.FunctionCypherRead); err != nil {
+	if err := n.Service.Audited(tenancy.PermissionCypherRead); err != nil {
 		t.Errorf("a query was refused: %v", err)
 	}
 	page, err := n.Service.AuditAll(t.Context(), c.Operator(t, n), api.AuditQuery{})

@@ -108,7 +108,7 @@ func (s *Service) serveAuditHead(ctx context.Context, _ string, _ []byte) ([]byt
 // AuditHeads returns the heads of the nodes' audit logs that the replicated log holds, and the position and hash of the
 // chain of administrative commands. Errors are *refusal.Error.
 func (s *Service) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, seq uint64, chain command.AuditHash, err error) {
-	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
+	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return nil, 0, chain, err
 	}
 	seq, chain = s.machine.AdminChain()
@@ -119,7 +119,7 @@ func (s *Service) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, se
 // Other members may have shorter ones from a drain that was called off, so it returns nothing while a member does not answer.
 // Errors are *refusal.Error.
 func (s *Service) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[string]string, error) {
-	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
+	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return nil, err
 	}
 	request := auditRequest{From: map[string]uint64{}, Limit: 1}

@@ -59,7 +59,7 @@ type AuditPage struct {
 
 // Audit returns records of the principal's own tenant. Errors are *apierror.Error.
 func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
-	if err := s.Allow(p, tenancy.FunctionAuditRead); err != nil {
+	if err := s.Allow(p, tenancy.PermissionAuditRead); err != nil {
 		return AuditPage{}, err
 	}
 	q.Tenant, q.TenantName = p.Tenant().String(), ""
@@ -68,7 +68,7 @@ func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) 
 
 // AuditAll returns records of all tenants, for administrators. Errors are *apierror.Error.
 func (s *Service) AuditAll(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
-	if err := s.Allow(p, tenancy.FunctionAuditAdmin); err != nil {
+	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return AuditPage{}, err
 	}
 	if q.Tenant != "" && q.TenantName != "" {
@@ -219,7 +219,7 @@ func (s *Service) auditLoad(ctx context.Context, q auditRequest) *running.Load {
 	if err != nil || !q.search.ByTenant {
 		return nil
 	}
-	return s.running.Load(ctx, running.Owner{Tenant: tenant, Job: tenancy.FunctionAuditRead.Name(), Free: s.machine.Registry().CheckOwned(tenant) != nil})
+	return s.running.Load(ctx, running.Owner{Tenant: tenant, Job: tenancy.PermissionAuditRead.Name(), Free: s.machine.Registry().CheckOwned(tenant) != nil})
 }
 
 func (s *Service) serveAudit(ctx context.Context, _ string, request []byte) ([]byte, error) {

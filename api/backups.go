@@ -17,7 +17,7 @@ import (
 // Backup writes a backup of the cluster or, unless tenant is "", of one tenant, with everything that was acknowledged before the
 // call. Errors are *apierror.Error; after one, what was written is not a valid backup.
 func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string, out io.Writer) error {
-	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionBackup)
+	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionBackup)
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ type backupStream struct {
 // Write implements io.Writer.
 func (b *backupStream) Write(chunk []byte) (int, error) {
 	s := b.service
-	if err := s.gate.Recheck(s.machine.Registry(), b.principal.KeyID(), b.principal.AuthVersion(), tenancy.FunctionBackup); err != nil {
+	if err := s.gate.Recheck(s.machine.Registry(), b.principal.KeyID(), b.principal.AuthVersion(), tenancy.PermissionBackup); err != nil {
 		return 0, err
 	}
 	if applied := s.machine.Applied(); applied != b.applied || s.Requests() > 1 {

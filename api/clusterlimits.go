@@ -12,7 +12,7 @@ import (
 
 // DatabaseLimit returns how many storage bytes each database may hold, as a strong read sees it. Errors are *apierror.Error.
 func (s *Service) DatabaseLimit(ctx context.Context, p tenancy.Principal) (tenancy.Limit, error) {
-	if _, err := s.gate.Registry(ctx, p, tenancy.FunctionClusterRead); err != nil {
+	if _, err := s.gate.Registry(ctx, p, tenancy.PermissionClusterRead); err != nil {
 		return tenancy.Limit{}, err
 	}
 	bytes := cmp.Or(s.machine.MaxDatabaseBytes(), fsm.DefaultMaxDatabaseBytes)
@@ -25,7 +25,7 @@ func (s *Service) DatabaseLimit(ctx context.Context, p tenancy.Principal) (tenan
 // SetDatabaseLimit changes how many storage bytes each database may hold. A database above the limit keeps its data and
 // stops growing. Errors are *apierror.Error.
 func (s *Service) SetDatabaseLimit(ctx context.Context, p tenancy.Principal, limit tenancy.Limit) error {
-	if _, err := s.gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil {
+	if _, err := s.gate.Registry(ctx, p, tenancy.PermissionClusterWrite); err != nil {
 		return err
 	}
 	bytes, _ := limit.Number()

@@ -16,7 +16,7 @@ type timeChange struct{ FromMs, ToMs int64 }
 // RepairTime settles cluster time at what the clocks of a majority show (docs/specs/time.md). Errors are *apierror.Error: CONFLICT
 // without such a majority.
 func (s *Service) RepairTime(ctx context.Context, p tenancy.Principal) (none types.TimeRepair, err error) {
-	if _, err := s.gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil {
+	if _, err := s.gate.Registry(ctx, p, tenancy.PermissionClusterWrite); err != nil {
 		return none, err
 	}
 	change, err := s.operations.repairTime.Do(ctx, p, struct{}{})

@@ -49,7 +49,7 @@ func (s *Service) addOperations() {
 	s.components = Components{
 		Plans: planAdmin,
 		Tenants: tenants.NewAdmin(tenants.Config{
-			Machine: s.machine, Leader: s.leader, Lanes: s.lanes, Gate: s.gate, Meter: s.ledger.Meter, Control: s.control,
+			Machine: s.machine, Leader: s.leader, WriteQueues: s.writeQueues, Gate: s.gate, Meter: s.ledger.Meter, Control: s.control,
 			Catalog: s.catalog, Plans: planAdmin, Placer: s.cells.Placer, Cells: s.cells.Admin, Router: s.cells.Router, Logger: s.logger, Settings: s.settings,
 		}, t),
 		Keys: keys.NewAdmin(keys.Config{
@@ -58,7 +58,7 @@ func (s *Service) addOperations() {
 			Cells: s.cells.Admin, Placer: s.cells.Placer, Audited: s.Audited, Record: s.recordEvent,
 		}, t),
 		Restores: restores.NewAdmin(restores.Config{
-			Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes,
+			Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate, WriteQueues: s.writeQueues,
 			Catalog: s.catalog, Cells: s.cells.Admin, Importer: s.cells.Importer, Control: s.control,
 		}, t),
 		Cells: cells.NewOperations(s.cells.Admin, s.gate, t),
@@ -67,9 +67,9 @@ func (s *Service) addOperations() {
 		}}),
 	}
 	s.operations = operations{
-		createDatabase:   operation.Add(t, "database.create", tenancy.FunctionDatabaseWrite, s.createDatabase),
-		dropDatabase:     operation.Add(t, "database.drop", tenancy.FunctionDatabaseWrite, s.dropDatabase),
-		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.FunctionClusterWrite, s.setDatabaseLimit),
-		repairTime:       operation.Add(t, "cluster.repair_time", tenancy.FunctionClusterWrite, s.repairTime),
+		createDatabase:   operation.Add(t, "database.create", tenancy.PermissionDatabaseWrite, s.createDatabase),
+		dropDatabase:     operation.Add(t, "database.drop", tenancy.PermissionDatabaseWrite, s.dropDatabase),
+		setDatabaseLimit: operation.Add(t, "cluster.database_limit", tenancy.PermissionClusterWrite, s.setDatabaseLimit),
+		repairTime:       operation.Add(t, "cluster.repair_time", tenancy.PermissionClusterWrite, s.repairTime),
 	}
 }

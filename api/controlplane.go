@@ -24,7 +24,7 @@ func (s *Service) HubEvent(ctx context.Context, event hivehub.SignedEvent) error
 
 // ControlStatus returns the state of the control plane as this node sees it. Any node answers.
 func (s *Service) ControlStatus(ctx context.Context, p tenancy.Principal) (control.Status, error) {
-	if err := s.Allow(p, tenancy.FunctionClusterRead); err != nil {
+	if err := s.Allow(p, tenancy.PermissionClusterRead); err != nil {
 		return control.Status{}, err
 	}
 	if s.control == nil {

@@ -23,7 +23,7 @@ func (s *Service) DatabaseAdmin() *databases.Admin { return s.databases }
 
 // CreateDatabase creates an empty database. The request's cost is stored in charged, which may be nil.
 func (s *Service) CreateDatabase(ctx context.Context, p tenancy.Principal, name string, charged *admission.Charge) (DatabaseInfo, error) {
-	if err := s.gate.Check(p, tenancy.FunctionDatabaseWrite); err != nil {
+	if err := s.gate.Check(p, tenancy.PermissionDatabaseWrite); err != nil {
 		return DatabaseInfo{}, s.Explain(err)
 	}
 	if err := tenancy.CheckDatabaseName(name); err != nil {
@@ -49,7 +49,7 @@ func (s *Service) AddDatabase(ctx context.Context, p tenancy.Principal, name str
 
 // DropDatabase deletes a database and everything in it. "default" cannot be deleted.
 func (s *Service) DropDatabase(ctx context.Context, p tenancy.Principal, name string, charged *admission.Charge) error {
-	if err := s.gate.Check(p, tenancy.FunctionDatabaseWrite); err != nil {
+	if err := s.gate.Check(p, tenancy.PermissionDatabaseWrite); err != nil {
 		return s.Explain(err)
 	}
 	if tenancy.CanonicalDatabase(name) == tenancy.DefaultDatabase {
@@ -67,7 +67,7 @@ func (s *Service) DropDatabase(ctx context.Context, p tenancy.Principal, name st
 
 // CheckDatabase refuses a name that no database of the principal's tenant has.
 func (s *Service) CheckDatabase(ctx context.Context, p tenancy.Principal, name string) error {
-	if err := s.gate.Allow(p, tenancy.FunctionDatabaseRead); err != nil {
+	if err := s.gate.Allow(p, tenancy.PermissionDatabaseRead); err != nil {
 		return err
 	}
 	if err := s.checkExistence(ctx, p, name, true); err != nil {
@@ -116,7 +116,7 @@ func (s *Service) Databases(ctx context.Context, p tenancy.Principal) ([]Databas
 
 // TenantDatabases is Databases, and also returns the name of their tenant.
 func (s *Service) TenantDatabases(ctx context.Context, p tenancy.Principal) (tenant string, list []DatabaseInfo, err error) {
-	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionDatabaseRead)
+	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionDatabaseRead)
 	if err != nil {
 		return "", nil, err
 	}
@@ -156,7 +156,7 @@ func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name st
 
 // inspect shows the version of a database that a strong read sees now, if the principal may use the function. look runs in time slices of
 // the tenant, must not block, and should call pace regularly. Errors are *apierror.Error.
-func (s *Service) inspect(ctx context.Context, p tenancy.Principal, function tenancy.Function, name string, look func(g *graph.Graph, pace func() error) error) error {
+func (s *Service) inspect(ctx context.Context, p tenancy.Principal, function tenancy.Permission, name string, look func(g *graph.Graph, pace func() error) error) error {
 	registry, err := s.gate.Registry(ctx, p, function)
 	if err != nil {
 		return err

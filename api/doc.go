@@ -6,7 +6,7 @@
 //	lifecycle   admits, counts, times and audits it, for every frontend (api/internal)
 //	admission   turns a credential into a principal, checks permissions and charges
 //	query       runs Cypher and transactions: prepare, read, write, forward (running: the queries in progress on this node)
-//	lane        orders the writes to a database on the leader (tx: open transactions)
+//	write queue        orders the writes to a database on the leader (tx: open transactions)
 //	leader      runs something on the leader, here or on another node, retries it and finds out its outcome
 //	operation   runs what only the leader does: changes of tenants, keys, databases and the cluster (members)
 //	refusal     turns every error of the layers below into an Error with a code

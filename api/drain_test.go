@@ -86,7 +86,7 @@ func TestMembers_Leave(t *testing.T) {
 		via := e.via(leader, follower)
 
 		// A busy follower accepts nothing new, and its drain waits. After the drain is cancelled it accepts work again.
-		leave, err := follower.Service.Enter(tenancy.FunctionCypherRead)
+		leave, err := follower.Service.Enter(tenancy.PermissionCypherRead)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -94,12 +94,12 @@ func TestMembers_Leave(t *testing.T) {
 			t.Fatalf("got drain %+v, want it in progress, with 3 voters and 1 failure tolerated", d)
 		}
 		e.await(via, follower.Name, members.DrainUnder, "1 requests left")
-		_, err = follower.Service.Enter(tenancy.FunctionCypherRead)
+		_, err = follower.Service.Enter(tenancy.PermissionCypherRead)
 		e.refused(err, apierror.Draining, "another node")
 		if r := follower.Service.Ready(); r.Ready || !strings.Contains(r.Reason, "drained") {
 			t.Fatalf("a node that is being drained: got readiness %+v, want not ready", r)
 		}
-		if steer, err := follower.Service.Enter(tenancy.FunctionClusterRead); err != nil {
+		if steer, err := follower.Service.Enter(tenancy.PermissionClusterRead); err != nil {
 			t.Fatalf("a node that is being drained refused to show the cluster: %v", err)
 		} else {
 			steer()
@@ -116,7 +116,7 @@ func TestMembers_Leave(t *testing.T) {
 		}
 		leave()
 		apitest.WaitFor(t, "the follower to take work", func() bool {
-			again, err := follower.Service.Enter(tenancy.FunctionCypherRead)
+			again, err := follower.Service.Enter(tenancy.PermissionCypherRead)
 			if err == nil {
 				again()
 			}
@@ -125,7 +125,7 @@ func TestMembers_Leave(t *testing.T) {
 
 		// The leader, with a request and a transaction in progress, waits a while for the transaction. Then leadership moves,
 		// the request ends, and the node leaves. New transactions begin on the next leader.
-		leave, err = leader.Service.Enter(tenancy.FunctionCypherWrite)
+		leave, err = leader.Service.Enter(tenancy.PermissionCypherWrite)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -89,7 +89,7 @@ func (s *Service) queryFigures() []Figure {
 }
 
 func (s *Service) lockFigures() []Figure {
-	locks := s.lanes.LockSettings()
+	locks := s.writeQueues.LockSettings()
 	return []Figure{
 		{Name: "nexus_lock_waiting", Help: "Statements that wait for locks.", Value: float64(locks.Waiting.Load())},
 		{Name: "nexus_lock_waits_total", Help: "Statements that had to wait for locks.", Counter: true, Value: float64(locks.Waits.Load())},

@@ -19,7 +19,7 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 	leader, follower := c.Leader(t), c.Follower(t)
 	key := func(functions ...string) string {
 		t.Helper()
-		allowed, err := tenancy.OnlyFunctions(functions...)
+		allowed, err := tenancy.OnlyPermissions(functions...)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -35,17 +35,17 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 		return made.Text
 	}
 	tools, queries := key("mcp.write_cypher", "mcp.read_cypher"), key("cypher.write", "cypher.read")
-	write, read := tenancy.FunctionMCPWriteCypher, tenancy.FunctionMCPReadCypher
+	write, read := tenancy.PermissionMCPWriteCypher, tenancy.PermissionMCPReadCypher
 	for _, n := range []*apitest.Node{leader, follower} {
 		for _, one := range []struct {
 			name, key, query string
-			function         tenancy.Function
+			function         tenancy.Permission
 			readOnly         bool
 			want             apierror.Code
 		}{
 			{"a tool's write", tools, "CREATE (:A)", write, false, ""},
 			{"a tool's read", tools, "MATCH (n) RETURN count(n)", read, true, ""},
-			{"a tool's key at /cypher", tools, "CREATE (:A)", tenancy.Function{}, false, apierror.FunctionNotAllowed},
+			{"a tool's key at /cypher", tools, "CREATE (:A)", tenancy.Permission{}, false, apierror.FunctionNotAllowed},
 			{"another key's tool", queries, "CREATE (:A)", write, false, apierror.FunctionNotAllowed},
 			{"a write of a reader", tools, "MATCH (n) SET n.x = 1", read, true, apierror.BadRequest},
 			{"an index of a reader", tools, "CREATE INDEX FOR (a:A) ON (a.x)", read, true, apierror.BadRequest},
@@ -70,7 +70,7 @@ func TestCypher_InnerQueriesNeedTheSameFunction(t *testing.T) {
 	c := apitest.Start(t, 1)
 	account, writer := c.Tenant(t, "ann")
 	n := c.Leader(t)
-	reads, err := tenancy.OnlyFunctions("cypher.read")
+	reads, err := tenancy.OnlyPermissions("cypher.read")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,7 +110,7 @@ func TestCypher_FunctionsFindNothingBesideTheSchema(t *testing.T) {
 	c := apitest.Start(t, 1)
 	account, writer := c.Tenant(t, "ann")
 	n := c.Leader(t)
-	schema, err := tenancy.OnlyFunctions("schema.read")
+	schema, err := tenancy.OnlyPermissions("schema.read")
 	if err != nil {
 		t.Fatal(err)
 	}

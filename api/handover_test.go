@@ -94,7 +94,7 @@ func TestWatchSettings_ALeaderWithoutTheHubHandsOver(t *testing.T) {
 	})
 }
 
-// Raft refuses entries during a transfer. A lane that executed its jobs again without a pause would stop virtual time.
+// Raft refuses entries during a transfer. A write queue that executed its jobs again without a pause would stop virtual time.
 func TestTransferLeadership_WritesWaitForIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := apitest.StartWith(t, 3, apitest.Options{Network: &apitest.Network{Delay: func() time.Duration { return 5 * time.Millisecond }}})

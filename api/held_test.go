@@ -73,7 +73,7 @@ func (h *heldTx) mustCommit() transaction.TxCommit {
 }
 
 // version returns the stamp of a tenant's default database, which every entry in the log changes.
-func version(t *testing.T, n *apitest.Node, key string) graph.Stamp {
+func version(t *testing.T, n *apitest.Node, key string) graph.VersionID {
 	t.Helper()
 	pinned, err := n.Machine.Pin(t.Context(), apitest.Authenticate(t, n, key).Tenant(), 0)
 	if err != nil {
@@ -303,7 +303,7 @@ func heldFunctions(c connection, cluster *apitest.Cluster) {
 	tenant := apitest.Authenticate(c, leader, c.key).Tenant().String()
 	key := func(function string) string {
 		c.Helper()
-		allowed, err := tenancy.OnlyFunctions(function)
+		allowed, err := tenancy.OnlyPermissions(function)
 		if err != nil {
 			c.Fatal(err)
 		}
@@ -390,7 +390,7 @@ func heldIdle(c connection, cluster *apitest.Cluster) {
 func heldRevoked(c connection, cluster *apitest.Cluster) {
 	leader := cluster.Leader(c)
 	made, err := leader.Service.Components().Keys.Create(c.Context(), cluster.Operator(c, leader), keys.Spec{
-		Tenant: apitest.Authenticate(c, leader, c.key).Tenant().String(), Name: "k", Functions: tenancy.EveryFunction(),
+		Tenant: apitest.Authenticate(c, leader, c.key).Tenant().String(), Name: "k", Functions: tenancy.EveryPermission(),
 	})
 	if err != nil {
 		c.Fatal(err)

@@ -17,7 +17,7 @@ func TestImport_RefusesAChangedPiece(t *testing.T) {
 	c := apitest.Start(t, 1)
 	account, key := c.Tenant(t, "ann")
 	n := c.Nodes[0]
-	source := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	source := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	if _, err := source.CreateNode([]string{"A"}, nil); err != nil {
 		t.Fatal(err)
 	}

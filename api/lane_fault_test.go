@@ -18,7 +18,7 @@ import (
 )
 
 // drafting returns a job that writes to the draft directly, as the commit of a transaction does.
-func (r *rig) drafting(change func(*graph.Draft) error) *laneWrite {
+func (r *rig) drafting(change func(*graph.Draft) error) *writeQueueWrite {
 	w := r.job("RETURN 1", "")
 	w.Query = nil
 	w.Draft = func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
@@ -28,7 +28,7 @@ func (r *rig) drafting(change func(*graph.Draft) error) *laneWrite {
 }
 
 // encoding returns a write job with a custom row encoder.
-func (r *rig) encoding(encode func() ([]byte, error)) *laneWrite {
+func (r *rig) encoding(encode func() ([]byte, error)) *writeQueueWrite {
 	w := r.job("CREATE (n:Wrong) RETURN 1 AS x", "")
 	w.Encode = func([]byte, *graph.Graph, []value.Value) ([]byte, error) { return encode() }
 	return w
@@ -45,7 +45,7 @@ func TestLanes_WhatFailsIsNobodyElses(t *testing.T) {
 	narrow.Options.Limits.MaxMemoryBytes = 1000
 	for _, c := range []struct {
 		name string
-		*laneWrite
+		*writeQueueWrite
 		want any // errors.As
 		text string
 	}{
@@ -62,7 +62,7 @@ func TestLanes_WhatFailsIsNobodyElses(t *testing.T) {
 			return err
 		}), new(*graph.LimitError), ""},
 	} {
-		<-r.start(p, c.laneWrite).done
+		<-r.start(p, c.writeQueueWrite).done
 		if c.err == nil || c.want != nil && !errors.As(c.err, c.want) || !strings.Contains(c.err.Error(), c.text) {
 			t.Errorf("%s: %v", c.name, c.err)
 		}
@@ -73,7 +73,7 @@ func TestLanes_WhatFailsIsNobodyElses(t *testing.T) {
 }
 
 // TestLanes_AKeyInUse: a second write with the idempotency key of a running one waits for it, at most until its own
-// deadline. Reusing a key for a different request is rejected, both by the lane and by Replay.
+// deadline. Reusing a key for a different request is rejected, both by the write queue and by Replay.
 func TestLanes_AKeyInUse(t *testing.T) {
 	r := newRig(t)
 	p := r.place("ann")
@@ -83,7 +83,7 @@ func TestLanes_AKeyInUse(t *testing.T) {
 	apitest.WaitFor(t, "the first to be in flight", r.node.Gate.Waiting)
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := r.lanes.Run(over, r.term, p, r.job("CREATE (:One)", "key").Job); !errors.Is(err, leader.ErrUnknownOutcome) {
+	if _, err := r.writeQueues.Run(over, r.term, p, r.job("CREATE (:One)", "key").Job); !errors.Is(err, leader.ErrUnknownOutcome) {
 		t.Errorf("a retry that cannot wait: %v", err)
 	}
 	release()
@@ -120,7 +120,7 @@ func TestLanes_WhatMustRunAgainEndsWithTheTerm(t *testing.T) {
 	apitest.WaitFor(t, "the other to be in flight", r.node.Gate.Waiting)
 	behind := r.start(p, r.job("CREATE (:Behind) RETURN 1 AS x", ""))
 	<-behind.computed
-	r.lanes.Close()
+	r.writeQueues.Close()
 	release()
 	if err := <-ahead; err != nil {
 		t.Errorf("who came first: %v", err)
@@ -128,7 +128,7 @@ func TestLanes_WhatMustRunAgainEndsWithTheTerm(t *testing.T) {
 	if <-behind.done; !errors.Is(behind.err, leader.ErrNotTaken) {
 		t.Errorf("who lost its place: %v", behind.err)
 	}
-	if _, err := r.lanes.Reserve(t.Context(), r.term, p, graph.NodeEntity, 8); !errors.Is(err, leader.ErrNotTaken) {
+	if _, err := r.writeQueues.Reserve(t.Context(), r.term, p, graph.NodeEntity, 8); !errors.Is(err, leader.ErrNotTaken) {
 		t.Errorf("ids after the end of the term: %v", err)
 	}
 }
@@ -151,11 +151,11 @@ func TestLanes_EveryWriteIsAnsweredWhenItsDatabaseGoes(t *testing.T) {
 	for range count {
 		w := r.job("CREATE (:Waits)", "")
 		go func() {
-			_, err := r.lanes.Run(context.Background(), r.term, p, w.Job)
+			_, err := r.writeQueues.Run(context.Background(), r.term, p, w.Job)
 			answers <- err
 		}()
 	}
-	apitest.WaitFor(t, "all to wait", func() bool { return r.lanes.Queued(p) == count })
+	apitest.WaitFor(t, "all to wait", func() bool { return r.writeQueues.Queued(p) == count })
 	release()
 	<-first.done
 	apitest.WaitFor(t, "all answers", func() bool { return len(answers) == count })

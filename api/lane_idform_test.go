@@ -24,7 +24,7 @@ func TestLanes_RefuseAWriteWithAnotherFormOfIDs(t *testing.T) {
 			t.Errorf("forms %b: got %v, want %v", forms, err, want)
 		}
 	}
-	if err := r.lanes.ChangeIDForm(t.Context(), p.Tenant, func() error { return run(short) }); !errors.Is(err, writequeue.ErrConflict) {
+	if err := r.writeQueues.ChangeIDForm(t.Context(), p.Tenant, func() error { return run(short) }); !errors.Is(err, writequeue.ErrConflict) {
 		t.Errorf("during a change: got %v, want a conflict", err)
 	}
 }
@@ -40,12 +40,12 @@ func TestLanes_ChangeTheFormOfIDsAfterTheWriteInFlight(t *testing.T) {
 		nodes = r.node.Machine.Registry().Usage(p.Tenant).Nodes
 		return nil
 	}
-	err := r.lanes.ChangeIDForm(ended, p.Tenant, change)
+	err := r.writeQueues.ChangeIDForm(ended, p.Tenant, change)
 	release()
 	if !errors.Is(err, writequeue.ErrExpired) {
 		t.Errorf("got %v, want to wait for the write", err)
 	}
-	if err := r.lanes.ChangeIDForm(t.Context(), p.Tenant, change); err != nil {
+	if err := r.writeQueues.ChangeIDForm(t.Context(), p.Tenant, change); err != nil {
 		t.Fatal(err)
 	}
 	if nodes != 1 {

@@ -48,7 +48,7 @@ func TestLanes_ALargeWriteThatEndsLeavesNothing(t *testing.T) {
 	killed := r.job(manyNodes, "")
 	ctx, kill := context.WithCancel(t.Context())
 	killed.Wrote = func(int) { kill() }
-	if _, err := r.lanes.Run(ctx, r.term, p, killed.Job); err == nil {
+	if _, err := r.writeQueues.Run(ctx, r.term, p, killed.Job); err == nil {
 		t.Error("a killed write happened")
 	}
 	for range 2 { // the second time it is replayed
@@ -101,13 +101,13 @@ func TestLanes_ALargeWriteEndsWithItsTerm(t *testing.T) {
 		case <-begun:
 		default:
 			close(begun)
-			r.lanes.Close()
+			r.writeQueues.Close()
 		}
 	}
 	if <-r.start(p, large).done; !errors.Is(large.err, leader.ErrNotTaken) {
 		t.Errorf("%v", large.err)
 	}
-	r.lanes.Wait()
+	r.writeQueues.Wait()
 	if meta, err := r.node.Machine.Meta(p.Tenant, p.Database); err != nil || meta.Nodes != 0 {
 		t.Errorf("%+v, %v", meta, err)
 	}

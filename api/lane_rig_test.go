@@ -22,13 +22,13 @@ import (
 // Each scenario is an interleaving that loses or duplicates data if one rule of replication is broken. scripts/test/planted/run
 // lists the rule for each.
 
-// rig is a test cluster with a second set of lanes on its leader, separate from those that the service uses.
+// rig is a test cluster with a second set of write queues on its leader, separate from those that the service uses.
 type rig struct {
-	t     *testing.T
-	c     *apitest.Cluster
-	node  *apitest.Node
-	lanes *writequeue.Lanes
-	term  uint64
+	t           *testing.T
+	c           *apitest.Cluster
+	node        *apitest.Node
+	writeQueues *writequeue.Set
+	term        uint64
 }
 
 func newRig(t *testing.T) *rig { return newRigOf(t, 1) }
@@ -42,11 +42,11 @@ func newRigOf(t *testing.T, nodes int) *rig {
 		r.term, leading = r.node.Raft.Leadership()
 		return leading
 	})
-	r.lanes = writequeue.New(writequeue.Config{Machine: r.node.Machine, Node: r.node.Raft, NowMs: nowMs})
-	r.lanes.Open(r.term)
+	r.writeQueues = writequeue.New(writequeue.Config{Machine: r.node.Machine, Node: r.node.Raft, NowMs: nowMs})
+	r.writeQueues.Open(r.term)
 	t.Cleanup(func() {
-		r.lanes.Close()
-		r.lanes.Wait()
+		r.writeQueues.Close()
+		r.writeQueues.Wait()
 	})
 	return r
 }
@@ -86,8 +86,8 @@ func (r *rig) database(p fsm.Place, name string) tenancy.DatabaseID {
 	return made.Value.(*fsm.Database).Number
 }
 
-// laneWrite is a job together with its result.
-type laneWrite struct {
+// writeQueueWrite is a job together with its result.
+type writeQueueWrite struct {
 	*writequeue.Job
 	// computed receives a value each time the job encodes a row.
 	computed chan struct{}
@@ -97,13 +97,13 @@ type laneWrite struct {
 }
 
 // job prepares a query, with an idempotency key if one is given.
-func (r *rig) job(query, key string) *laneWrite {
+func (r *rig) job(query, key string) *writeQueueWrite {
 	r.t.Helper()
 	prepared, err := cypher.Prepare(query)
 	if err != nil {
 		r.t.Fatalf("%s: %v", query, err)
 	}
-	w := &laneWrite{Job: &writequeue.Job{Query: prepared}, computed: make(chan struct{}, 100), done: make(chan struct{})}
+	w := &writeQueueWrite{Job: &writequeue.Job{Query: prepared}, computed: make(chan struct{}, 100), done: make(chan struct{})}
 	rand.Read(w.Request[:])
 	w.Encode = func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
 		w.computed <- struct{}{}
@@ -116,20 +116,20 @@ func (r *rig) job(query, key string) *laneWrite {
 }
 
 // start runs a job in the background. The test waits for it before it ends.
-func (r *rig) start(p fsm.Place, w *laneWrite) *laneWrite {
+func (r *rig) start(p fsm.Place, w *writeQueueWrite) *writeQueueWrite {
 	r.t.Cleanup(func() { <-w.done })
 	go func() {
 		defer close(w.done)
 		// The deadline only guards against a hang. A large write can take a minute with -race on a busy machine.
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 		defer cancel()
-		w.result, w.err = r.lanes.Run(ctx, r.term, p, w.Job)
+		w.result, w.err = r.writeQueues.Run(ctx, r.term, p, w.Job)
 	}()
 	return w
 }
 
 // must runs a query and fails the test on an error.
-func (r *rig) must(p fsm.Place, query string) *laneWrite {
+func (r *rig) must(p fsm.Place, query string) *writeQueueWrite {
 	r.t.Helper()
 	w := r.start(p, r.job(query, ""))
 	<-w.done
@@ -141,7 +141,7 @@ func (r *rig) must(p fsm.Place, query string) *laneWrite {
 
 // hold blocks the state machine and starts one write, so that a batch is in flight and later writes to the database
 // queue up. The caller must call release.
-func (r *rig) hold(p fsm.Place, query string) (first *laneWrite, release func()) {
+func (r *rig) hold(p fsm.Place, query string) (first *writeQueueWrite, release func()) {
 	r.t.Helper()
 	release = r.node.Gate.Hold()
 	first = r.start(p, r.job(query, ""))
@@ -149,15 +149,15 @@ func (r *rig) hold(p fsm.Place, query string) (first *laneWrite, release func())
 	return first, release
 }
 
-// queued waits briefly until the lane's queue has the given number of writes.
+// queued waits briefly until the write queue has the given number of writes.
 func (r *rig) queued(p fsm.Place, count int) {
 	until := time.Now().Add(100 * time.Millisecond)
-	for tick := time.NewTicker(time.Millisecond); r.lanes.Queued(p) < count && time.Now().Before(until); <-tick.C {
+	for tick := time.NewTicker(time.Millisecond); r.writeQueues.Queued(p) < count && time.Now().Before(until); <-tick.C {
 	}
 }
 
 // rows returns the result's rows as a client would receive them.
-func (w *laneWrite) rows() string { return string(bytes.Join(w.result.Rows, nil)) }
+func (w *writeQueueWrite) rows() string { return string(bytes.Join(w.result.Rows, nil)) }
 
-// How many writes may wait in a lane, and how many one batch may have.
+// How many writes may wait in a write queue, and how many one batch may have.
 const maxQueue, maxBatch = 4096, 1024

@@ -73,7 +73,7 @@ func (s *Service) maintainCache(ctx context.Context) {
 	}
 }
 
-// followLeadership opens the lanes when this node's machine has applied the TermStart of a term that it leads, and closes
+// followLeadership opens the write queues when this node's machine has applied the TermStart of a term that it leads, and closes
 // them when the term ends (R1, R2). While they are open, this node compares digests and moves members that are leaving.
 func (s *Service) followLeadership() {
 	ctx, cancel := context.WithCancel(context.Background())
@@ -107,13 +107,13 @@ func (s *Service) followLeadership() {
 		for change := range s.node.WatchLeadership(ctx) {
 			endTerm()
 			if !change.Leading {
-				s.lanes.Close()
+				s.writeQueues.Close()
 				s.txs.Close()
 				s.recordLeadership("ended", change.Term)
 				continue
 			}
 			s.recordLeadership("began", change.Term)
-			s.lanes.Open(change.Term)
+			s.writeQueues.Open(change.Term)
 			s.txs.Open(change.Term)
 			term, end := context.WithCancel(ctx)
 			endTerm = end

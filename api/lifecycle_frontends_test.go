@@ -26,7 +26,7 @@ import (
 // sampleStatement is a query, with the permission that its plan needs and the MCP tool that runs it.
 type sampleStatement struct {
 	query        string
-	byPlan, tool tenancy.Function
+	byPlan, tool tenancy.Permission
 }
 
 // sender sends a statement as one request, and returns the error that it was answered with.
@@ -38,20 +38,20 @@ type frontend struct {
 	// connect returns an error if the frontend has a login, and that fails.
 	connect func(t *testing.T, n *node, key string) (sender, error)
 	// permission is what a statement needs here.
-	permission func(sampleStatement) tenancy.Function
+	permission func(sampleStatement) tenancy.Permission
 	// histogram times its requests.
 	histogram string
 	// column is its place in the records of the matrix.
 	column int
 }
 
-func byPlan(s sampleStatement) tenancy.Function { return s.byPlan }
+func byPlan(s sampleStatement) tenancy.Permission { return s.byPlan }
 
 var frontends = [...]frontend{
 	{"REST", connectREST, byPlan, "nexus_request_seconds", 0},
 	{"Neo4j's transactional API", connectNeo4j("/db/neo4j/tx/commit", `{"statements":[{"statement":%q}]}`), byPlan, "nexus_request_seconds", 0},
 	{"Neo4j's Query API", connectNeo4j("/db/neo4j/query/v2", `{"statement":%q}`), byPlan, "nexus_request_seconds", 0},
-	{"MCP", connectMCP, func(s sampleStatement) tenancy.Function { return s.tool }, "nexus_request_seconds", 1},
+	{"MCP", connectMCP, func(s sampleStatement) tenancy.Permission { return s.tool }, "nexus_request_seconds", 1},
 	{"Bolt", connectBolt, byPlan, "nexus_bolt_statement_seconds", 2},
 	{"RPC", connectRPC, byPlan, "nexus_rpc_request_seconds", 3},
 }

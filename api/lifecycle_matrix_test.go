@@ -20,13 +20,13 @@ import (
 )
 
 var (
-	reading     = sampleStatement{"RETURN 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
-	writing     = sampleStatement{"CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
-	inDefault   = sampleStatement{"USE neo4j CREATE (:A)", tenancy.FunctionCypherWrite, tenancy.FunctionMCPWriteCypher}
-	readSchema  = sampleStatement{"SHOW INDEXES", tenancy.FunctionSchemaRead, tenancy.FunctionMCPExecuteCypher}
-	writeSchema = sampleStatement{"DROP INDEX none IF EXISTS", tenancy.FunctionSchemaWrite, tenancy.FunctionMCPExecuteCypher}
-	failing     = sampleStatement{"UNWIND [0] AS x RETURN 1 / x", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
-	malformed   = sampleStatement{"RETUR 1", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher}
+	reading     = sampleStatement{"RETURN 1", tenancy.PermissionCypherRead, tenancy.PermissionMCPReadCypher}
+	writing     = sampleStatement{"CREATE (:A)", tenancy.PermissionCypherWrite, tenancy.PermissionMCPWriteCypher}
+	inDefault   = sampleStatement{"USE neo4j CREATE (:A)", tenancy.PermissionCypherWrite, tenancy.PermissionMCPWriteCypher}
+	readSchema  = sampleStatement{"SHOW INDEXES", tenancy.PermissionSchemaRead, tenancy.PermissionMCPExecuteCypher}
+	writeSchema = sampleStatement{"DROP INDEX none IF EXISTS", tenancy.PermissionSchemaWrite, tenancy.PermissionMCPExecuteCypher}
+	failing     = sampleStatement{"UNWIND [0] AS x RETURN 1 / x", tenancy.PermissionCypherRead, tenancy.PermissionMCPReadCypher}
+	malformed   = sampleStatement{"RETUR 1", tenancy.PermissionCypherRead, tenancy.PermissionMCPReadCypher}
 
 	free, oneRead, oneWrite = ledger.Units{}, ledger.Units{Requests: 1}, ledger.Units{Requests: 1, Writes: 1}
 )
@@ -115,7 +115,7 @@ func rowsOf(callers ...caller) []row {
 	return slices.DeleteFunc(slices.Clone(matrix), func(r row) bool { return !slices.Contains(callers, r.caller) })
 }
 
-func runMatrix(t *testing.T, n *node, rows []row, newAccount func(*testing.T, *node, caller, tenancy.Function) *account) {
+func runMatrix(t *testing.T, n *node, rows []row, newAccount func(*testing.T, *node, caller, tenancy.Permission) *account) {
 	log := &auditReader{log: n.Audit}
 	for _, f := range frontends {
 		for _, row := range rows {
@@ -150,7 +150,7 @@ func runMatrix(t *testing.T, n *node, rows []row, newAccount func(*testing.T, *n
 		}
 	}
 	n.do("GET", "/cluster/status", n.cluster.OperatorKey, "") // a second record of any request above is read in the place of the next
-	if last := log.next(t); last.Function != tenancy.FunctionClusterRead.Name() {
+	if last := log.next(t); last.Function != tenancy.PermissionClusterRead.Name() {
 		t.Errorf("the last request was audited again: %+v", last)
 	}
 }
@@ -166,7 +166,7 @@ type account struct {
 	before      ledger.Units // what deriving it has cost
 }
 
-func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
+func newAccount(t *testing.T, n *node, c caller, permission tenancy.Permission) *account {
 	a := &account{t: t, service: n.Service, operator: n.cluster.Operator(t, n.Node)}
 	limits := map[caller]tenancy.Limits{
 		withoutRate:    {RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)},
@@ -180,8 +180,8 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 	}
 	a.tenant = succeeded(a.service.Components().Tenants.Create(t.Context(), a.operator, tenant)).ID.String()
 	permissions, binding := []string{permission.Name()}, tenancy.Binding{}
-	if permission == tenancy.FunctionMCPExecuteCypher { // the tool of the statement that writes the schema
-		permissions = append(permissions, tenancy.FunctionSchemaWrite.Name())
+	if permission == tenancy.PermissionMCPExecuteCypher { // the tool of the statement that writes the schema
+		permissions = append(permissions, tenancy.PermissionSchemaWrite.Name())
 	}
 	switch c {
 	case operator:
@@ -198,22 +198,22 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Function) *a
 	case inScope:
 		binding = succeeded(tenancy.NewBinding(nil, "ann"))
 	case derived, orphaned:
-		permissions = append(permissions, tenancy.FunctionKeyDerive.Name())
+		permissions = append(permissions, tenancy.PermissionKeyDerive.Name())
 	case powerless:
 		permissions = nil
 	case otherwise:
 		permissions = nil
-		for _, f := range tenancy.Functions() {
+		for _, f := range tenancy.Permissions() {
 			if f.Grantable() && !f.Administrative() && f != permission {
 				permissions = append(permissions, f.Name())
 			}
 		}
 	}
-	spec := keys.Spec{Tenant: a.tenant, Name: "k", Functions: succeeded(tenancy.OnlyFunctions(permissions...)), Binding: binding}
+	spec := keys.Spec{Tenant: a.tenant, Name: "k", Functions: succeeded(tenancy.OnlyPermissions(permissions...)), Binding: binding}
 	a.key = succeeded(a.service.Components().Keys.Create(t.Context(), a.operator, spec)).Text
 	if c == derived || c == orphaned {
 		parent := succeeded(a.service.Authenticate(a.key))
-		a.key = succeeded(a.service.Components().Keys.Derive(t.Context(), parent, keys.DerivedSpec{Name: "k", Functions: tenancy.EveryFunction()}, nil)).Text
+		a.key = succeeded(a.service.Components().Keys.Derive(t.Context(), parent, keys.DerivedSpec{Name: "k", Functions: tenancy.EveryPermission()}, nil)).Text
 		a.parent, a.before = parent.KeyID(), a.charged()
 	}
 	return a
@@ -269,7 +269,7 @@ func (r *auditReader) next(t *testing.T) audit.Record {
 func (n *node) timed(histogram string) (count int) {
 	text := n.do("GET", "/metrics", n.cluster.OperatorKey, "").Body.String()
 	for _, found := range regexp.MustCompile(`\n`+histogram+`_count\{function="(.*)"\} (\d+)`).FindAllStringSubmatch(text, -1) {
-		if found[1] != tenancy.FunctionMetricsRead.Name() {
+		if found[1] != tenancy.PermissionMetricsRead.Name() {
 			count += succeeded(strconv.Atoi(found[2]))
 		}
 	}

@@ -45,8 +45,8 @@ func TestFrontends_TreatTokensAsKeys(t *testing.T) {
 }
 
 // withToken is newAccount with a token in place of the key.
-func withToken(provider *oidctest.Provider) func(*testing.T, *node, caller, tenancy.Function) *account {
-	return func(t *testing.T, n *node, c caller, permission tenancy.Function) *account {
+func withToken(provider *oidctest.Provider) func(*testing.T, *node, caller, tenancy.Permission) *account {
+	return func(t *testing.T, n *node, c caller, permission tenancy.Permission) *account {
 		a := newAccount(t, n, c, permission)
 		a.key, a.keyID = tokenLike(provider, succeeded(n.Service.Authenticate(a.key)), c), "oauth:"+a.tenant+":"+oidctest.Subject
 		return a
@@ -56,7 +56,7 @@ func withToken(provider *oidctest.Provider) func(*testing.T, *node, caller, tena
 // tokenLike returns a token with the rights of a key, and of a size that a user's groups can give it.
 func tokenLike(provider *oidctest.Provider, key tenancy.Principal, c caller) string {
 	scopes := []string{"openid", "mcp.recall"}
-	for _, f := range tenancy.Functions() {
+	for _, f := range tenancy.Permissions() {
 		if key.Allows(f) || c == inScope {
 			scopes = append(scopes, f.Name())
 		}

@@ -95,7 +95,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 		t.Errorf("an upload in a transaction: got %s, %v", out.text(), err)
 	}
 
-	// A URL from the graph is found in the lane, which must go on with other writes during the download.
+	// A URL from the graph is found in the write queue, which must go on with other writes during the download.
 	must(t, follower, key, "CREATE (:Source {url: '"+host.URL+"/slow'})")
 	for _, text := range []string{
 		"MATCH (s:Source) CREATE (:Once) WITH s LOAD CSV FROM s.url AS r CREATE (:B) RETURN count(*)",
@@ -122,7 +122,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 	}
 
 	operator := c.Operator(t, leader)
-	reading, _ := tenancy.OnlyFunctions("cypher.read")
+	reading, _ := tenancy.OnlyPermissions("cypher.read")
 	plain, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "plain", Functions: reading})
 	if err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ func (s *Service) OAuth() (OAuthSettings, bool) {
 }
 
 // OAuthLacksScope reports whether p stands for an access token to which a further scope would grant f.
-func OAuthLacksScope(p tenancy.Principal, f tenancy.Function) bool { return oauth.LacksScope(p, f) }
+func OAuthLacksScope(p tenancy.Principal, f tenancy.Permission) bool { return oauth.LacksScope(p, f) }
 
 func (s *Service) oauthFigures() []Figure {
 	if s.tokens == nil {

@@ -18,28 +18,28 @@ import (
 
 // peerMethods lists the calls that a node serves to others, with their functions. A call that is served but not listed was
 // added without deciding who may make it.
-var peerMethods = map[string]tenancy.Function{
-	"raft.entry": tenancy.FunctionPeerRaft, "raft.term": tenancy.FunctionPeerRound, "raft.read_index": tenancy.FunctionPeerReadIndex, "member.status": tenancy.FunctionPeerStatus,
-	"leader.transfer": tenancy.FunctionPeerDrain, "member.join": tenancy.FunctionPeerBootstrap, "member.probe": tenancy.FunctionPeerBootstrap,
-	"api.examine":  tenancy.FunctionPeerStatus,
-	"api.withdraw": tenancy.FunctionPeerForward,
-	"api.erase":    tenancy.FunctionPeerForward,
-	"api.settings": tenancy.FunctionPeerStatus, "api.recent": tenancy.FunctionPeerStatus,
-	"member.greet": tenancy.FunctionPeerBootstrap, "member.room": tenancy.FunctionPeerBootstrap, "api.certificate": tenancy.FunctionPeerStatus,
-	"api.cypher": tenancy.FunctionPeerForward, "api.tx": tenancy.FunctionPeerForward, "api.operation": tenancy.FunctionPeerForward,
-	"api.work": tenancy.FunctionPeerDrain, "api.queries": tenancy.FunctionPeerQuery, "api.kill": tenancy.FunctionPeerQuery, "api.terminate": tenancy.FunctionPeerQuery,
-	"api.transactions": tenancy.FunctionPeerQuery, "api.tx_number": tenancy.FunctionPeerForward, "api.file": tenancy.FunctionPeerForward,
-	"api.tx_claims": tenancy.FunctionPeerQuery, "api.shapes": tenancy.FunctionPeerQuery, "api.shape_ranking": tenancy.FunctionPeerQuery,
-	"api.shapes_collect": tenancy.FunctionPeerQuery, "api.shapes_stop": tenancy.FunctionPeerQuery,
-	"api.audit_inherit": tenancy.FunctionPeerAudit, "api.audit_flush": tenancy.FunctionPeerAudit,
-	"api.audit": tenancy.FunctionPeerAudit, "api.audit_head": tenancy.FunctionPeerAudit, "ledger.report": tenancy.FunctionPeerStatus,
-	"ledger.borrow": tenancy.FunctionPeerStatus, "ledger.rest": tenancy.FunctionPeerStatus,
-	"ledger.local": tenancy.FunctionPeerStatus, "ledger.recall": tenancy.FunctionPeerStatus,
-	"digest.votes": tenancy.FunctionPeerDigest, "digest.verdict": tenancy.FunctionPeerDigest, "digest.damage": tenancy.FunctionPeerDigest,
-	"digest.store": tenancy.FunctionPeerDigest, "digest.sources": tenancy.FunctionPeerDigest,
-	"control.learn": tenancy.FunctionPeerForward, "control.pull": tenancy.FunctionPeerForward, "control.status": tenancy.FunctionPeerStatus,
-	"cells.relay": tenancy.FunctionPeerForward, "cells.node": tenancy.FunctionPeerForward,
-	"control.admit": tenancy.FunctionPeerForward, "control.refresh": tenancy.FunctionPeerForward,
+var peerMethods = map[string]tenancy.Permission{
+	"raft.entry": tenancy.PermissionPeerRaft, "raft.term": tenancy.PermissionPeerRound, "raft.read_index": tenancy.PermissionPeerReadIndex, "member.status": tenancy.PermissionPeerStatus,
+	"leader.transfer": tenancy.PermissionPeerDrain, "member.join": tenancy.PermissionPeerBootstrap, "member.probe": tenancy.PermissionPeerBootstrap,
+	"api.examine":  tenancy.PermissionPeerStatus,
+	"api.withdraw": tenancy.PermissionPeerForward,
+	"api.erase":    tenancy.PermissionPeerForward,
+	"api.settings": tenancy.PermissionPeerStatus, "api.recent": tenancy.PermissionPeerStatus,
+	"member.greet": tenancy.PermissionPeerBootstrap, "member.room": tenancy.PermissionPeerBootstrap, "api.certificate": tenancy.PermissionPeerStatus,
+	"api.cypher": tenancy.PermissionPeerForward, "api.tx": tenancy.PermissionPeerForward, "api.operation": tenancy.PermissionPeerForward,
+	"api.work": tenancy.PermissionPeerDrain, "api.queries": tenancy.PermissionPeerQuery, "api.kill": tenancy.PermissionPeerQuery, "api.terminate": tenancy.PermissionPeerQuery,
+	"api.transactions": tenancy.PermissionPeerQuery, "api.tx_number": tenancy.PermissionPeerForward, "api.file": tenancy.PermissionPeerForward,
+	"api.tx_claims": tenancy.PermissionPeerQuery, "api.shapes": tenancy.PermissionPeerQuery, "api.shape_ranking": tenancy.PermissionPeerQuery,
+	"api.shapes_collect": tenancy.PermissionPeerQuery, "api.shapes_stop": tenancy.PermissionPeerQuery,
+	"api.audit_inherit": tenancy.PermissionPeerAudit, "api.audit_flush": tenancy.PermissionPeerAudit,
+	"api.audit": tenancy.PermissionPeerAudit, "api.audit_head": tenancy.PermissionPeerAudit, "ledger.report": tenancy.PermissionPeerStatus,
+	"ledger.borrow": tenancy.PermissionPeerStatus, "ledger.rest": tenancy.PermissionPeerStatus,
+	"ledger.local": tenancy.PermissionPeerStatus, "ledger.recall": tenancy.PermissionPeerStatus,
+	"digest.votes": tenancy.PermissionPeerDigest, "digest.verdict": tenancy.PermissionPeerDigest, "digest.damage": tenancy.PermissionPeerDigest,
+	"digest.store": tenancy.PermissionPeerDigest, "digest.sources": tenancy.PermissionPeerDigest,
+	"control.learn": tenancy.PermissionPeerForward, "control.pull": tenancy.PermissionPeerForward, "control.status": tenancy.PermissionPeerStatus,
+	"cells.relay": tenancy.PermissionPeerForward, "cells.node": tenancy.PermissionPeerForward,
+	"control.admit": tenancy.PermissionPeerForward, "control.refresh": tenancy.PermissionPeerForward,
 }
 
 // TestPeerMethods_EachIsForMembersAndKnown checks all calls that are served (LAW 5).
@@ -52,7 +52,7 @@ func TestPeerMethods_EachIsForMembersAndKnown(t *testing.T) {
 			t.Errorf("%s is served but not in the table", m.Name)
 		}
 		want := peer.Member
-		if function == tenancy.FunctionPeerBootstrap { // from nodes that are not members yet, with a certificate of the cluster
+		if function == tenancy.PermissionPeerBootstrap { // from nodes that are not members yet, with a certificate of the cluster
 			want = peer.Certificate
 		}
 		if m.Admission != want {
@@ -76,7 +76,7 @@ func TestPeers_TheLeaderJudgesForItself(t *testing.T) {
 		apitest.Authenticate(t, n, key)
 	}
 	operator := c.Operator(t, leader)
-	ended, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "ended", Functions: tenancy.EveryFunction()})
+	ended, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "ended", Functions: tenancy.EveryPermission()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,6 +30,6 @@ func charger(s *api.Service) func(ctx context.Context, p tenancy.Principal, writ
 
 // leadStill makes a service believe that it still leads a term that may be over, like a process that was paused.
 func leadStill(s *api.Service, term uint64) {
-	partOf[*writequeue.Lanes](s, "lanes").Open(term)
+	partOf[*writequeue.Set](s, "writeQueues").Open(term)
 	partOf[*tx.Table](s, "txs").Open(term)
 }

@@ -250,7 +250,7 @@ func everyTool(w twins) {
 			names[tool.Name] = true
 		}
 	}
-	for _, f := range tenancy.Functions() {
+	for _, f := range tenancy.Permissions() {
 		if name, isTool := strings.CutPrefix(f.Name(), "mcp."); isTool {
 			names[name] = true
 		}

@@ -27,7 +27,7 @@ type Stats struct {
 
 // Schema returns a database's schema as a strong read sees it. database "" = default.
 func (s *Service) Schema(ctx context.Context, p tenancy.Principal, database string) (schema Schema, err error) {
-	err = s.inspect(ctx, p, tenancy.FunctionSchemaRead, database, func(g *graph.Graph, _ func() error) error {
+	err = s.inspect(ctx, p, tenancy.PermissionSchemaRead, database, func(g *graph.Graph, _ func() error) error {
 		schema = schemaOf(g)
 		return nil
 	})
@@ -43,10 +43,10 @@ func schemaOf(g *graph.Graph) Schema {
 
 // Stats returns a database's counts as a strong read sees them. database "" = default.
 func (s *Service) Stats(ctx context.Context, p tenancy.Principal, database string) (Stats, error) {
-	return s.stats(ctx, p, tenancy.FunctionStatsRead, database)
+	return s.stats(ctx, p, tenancy.PermissionStatsRead, database)
 }
 
-func (s *Service) stats(ctx context.Context, p tenancy.Principal, function tenancy.Function, database string) (stats Stats, err error) {
+func (s *Service) stats(ctx context.Context, p tenancy.Principal, function tenancy.Permission, database string) (stats Stats, err error) {
 	err = s.inspect(ctx, p, function, database, func(g *graph.Graph, _ func() error) error {
 		stats = statsOf(g)
 		return nil

@@ -17,7 +17,7 @@ func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
 	account, full := c.Tenant(t, "acme")
 	must(t, n, full, "CREATE CONSTRAINT hidden FOR (a:A) REQUIRE a.k IS UNIQUE")
 	must(t, n, full, "CREATE (:A {k: 1})")
-	functions, err := tenancy.OnlyFunctions("cypher.read", "cypher.write")
+	functions, err := tenancy.OnlyPermissions("cypher.read", "cypher.write")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestCypher_ShowAmongOtherClausesNeedsThePermissionsOfAll(t *testing.T) {
 	must(t, n, full, "CREATE INDEX hidden FOR (a:A) ON (a.k)")
 	must(t, n, full, "CREATE (:A {k: 'secret'})")
 	keyWith := func(names ...string) string {
-		functions, err := tenancy.OnlyFunctions(names...)
+		functions, err := tenancy.OnlyPermissions(names...)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -49,7 +49,7 @@ const DefaultLockWait = lock.DefaultWait
 
 // Config holds what the service depends on. All fields are required but Logger, Audit, Control, OAuth and those with a default.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	// Secret is the cluster's secret, from which the keys of bookmarks and transaction ids are derived.
 	Secret    []byte
@@ -104,26 +104,26 @@ type Service struct {
 	*members.Group
 	*query.Engine
 
-	machine   *fsm.Machine
-	node      *raft.Node
-	leader    *leader.Leader
-	gate      *admission.Gate
-	lanes     *writequeue.Lanes
-	txs       *tx.Table // of the term that this node leads
-	reads     *tx.Table // held by connections, and have only read
-	running   *running.Table
-	views     *views.Cache
-	messages  admission.SizePolicy
-	digests   *digest.Keeper
-	health    *health.Monitor
-	control   *control.Plane  // nil if no hub is configured
-	tokens    *oauth.Verifier // nil if OAuth is off
-	ledger    *meter.Link
-	audit     *audit.Log // nil if nothing is recorded
-	version   string
-	logger    *slog.Logger
-	settings  tenancy.Settings
-	frontends []func() []Figure // the metrics of each frontend
+	machine     *fsm.StateMachine
+	node        *raft.Node
+	leader      *leader.Leader
+	gate        *admission.Gate
+	writeQueues *writequeue.Set
+	txs         *tx.Table // of the term that this node leads
+	reads       *tx.Table // held by connections, and have only read
+	running     *running.Table
+	views       *views.Cache
+	messages    admission.SizePolicy
+	digests     *digest.Keeper
+	health      *health.Monitor
+	control     *control.Plane  // nil if no hub is configured
+	tokens      *oauth.Verifier // nil if OAuth is off
+	ledger      *meter.Link
+	audit       *audit.Log // nil if nothing is recorded
+	version     string
+	logger      *slog.Logger
+	settings    tenancy.Settings
+	frontends   []func() []Figure // the metrics of each frontend
 
 	cells           *cells.Service
 	databases       *databases.Admin
@@ -164,8 +164,8 @@ func New(c Config) (*Service, error) {
 	s.txs.ChargeTo(s.running, replaced)
 	s.reads.ChargeTo(s.running, replaced)
 	s.reads.Open(tx.HereTerm)
-	s.lanes = writequeue.New(writequeue.Config{Machine: c.Machine, Node: c.Node, Running: s.running, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
-	s.leader = leader.New(c.Node, c.Machine, s.lanes.Term, attribution.NewRecorder(s.recordEvent))
+	s.writeQueues = writequeue.New(writequeue.Config{Machine: c.Machine, Node: c.Node, Running: s.running, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
+	s.leader = leader.New(c.Node, c.Machine, s.writeQueues.Term, attribution.NewRecorder(s.recordEvent))
 	if err := s.openParts(c); err != nil {
 		return nil, err
 	}
@@ -197,7 +197,7 @@ func (s *Service) openParts(c Config) (err error) {
 	}
 	s.catalog = plans.NewCatalog(c.Machine, s.leader.Command, c.Logger)
 	s.cells = cells.New(cells.Config{
-		Machine: c.Machine, Node: c.Node, Leader: s.leader, Lanes: s.lanes, Meter: s.ledger.Meter, Running: s.running, Hub: s.hubOfCells, Tokens: s.tokens,
+		Machine: c.Machine, Node: c.Node, Leader: s.leader, WriteQueues: s.writeQueues, Meter: s.ledger.Meter, Running: s.running, Hub: s.hubOfCells, Tokens: s.tokens,
 		Plans: s.catalog, MaxStaleness: c.MaxStaleness, AwaitJoin: c.AwaitJoin, Version: c.Version, Explainer: s.Explainer, Logger: c.Logger,
 	})
 	if c.Control != nil {
@@ -238,12 +238,12 @@ func (s *Service) openParts(c Config) (err error) {
 		Group: s.Group, Cells: s.cells.Admin.Overview, Tokens: s.tokens,
 	})
 	s.records = idempotency.New(c.Machine, s.leader, s.Explainer)
-	s.databases = databases.New(databases.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, Running: s.running})
+	s.databases = databases.New(databases.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, WriteQueues: s.writeQueues, Running: s.running})
 	s.expirer = expirer.New(expirer.Config{
-		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Lanes: s.lanes, InUse: s.top.InUse, Record: s.recordEvent, Logger: c.Logger,
+		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, WriteQueues: s.writeQueues, InUse: s.top.InUse, Record: s.recordEvent, Logger: c.Logger,
 	})
 	s.Engine, err = query.New(query.Config{
-		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, Lanes: s.lanes, Txs: s.txs, Reads: s.reads, Running: s.running,
+		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, WriteQueues: s.writeQueues, Txs: s.txs, Reads: s.reads, Running: s.running,
 		Sealer: sealer, Secret: c.Secret, ClusterID: c.ClusterID, MaxStaleness: c.MaxStaleness, Explainer: s.Explainer, Databases: s, Files: c.Files,
 		Views: s.views, Commands: s.databases, Records: s.records, Stopping: s.pipeline.Stopping(), Tracer: c.Tracer,
 	})
@@ -271,7 +271,7 @@ func (s *Service) Close() {
 	patience := time.AfterFunc(stopPatience, s.machine.Watches().Close)
 	defer patience.Stop()
 	s.stop()
-	s.lanes.Close()
+	s.writeQueues.Close()
 	s.txs.Close()
 	s.reads.Close()
 	s.views.Close()
@@ -281,7 +281,7 @@ func (s *Service) Close() {
 	if s.control != nil {
 		s.control.Close()
 	}
-	s.lanes.Wait()
+	s.writeQueues.Wait()
 	if err := s.ledger.Meter.Close(); err != nil {
 		s.logger.Error("closing the usage file failed, usage may be lost", "error", err)
 	}

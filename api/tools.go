@@ -20,7 +20,7 @@ type ToolReport struct {
 	// Charge is set before the tool runs.
 	Charge *admission.Charge
 	// Function is the requested function; zero if the request was for no tool, resource or prompt.
-	Function tenancy.Function
+	Function tenancy.Permission
 	// Rows is the number of rows in the answer; negative for none.
 	Rows int64
 	// Refused is nil if the request succeeded.
@@ -31,11 +31,11 @@ type ToolReport struct {
 
 // ToolSchema describes a database for mcp.get_schema: exact counts, and the properties and patterns in a sample.
 func (s *Service) ToolSchema(ctx context.Context, p tenancy.Principal, database string, charged *admission.Charge) (describe.Description, error) {
-	if err := s.beginTool(ctx, p, tenancy.FunctionMCPGetSchema, database, charged); err != nil {
+	if err := s.beginTool(ctx, p, tenancy.PermissionMCPGetSchema, database, charged); err != nil {
 		return describe.Description{}, err
 	}
 	var d describe.Description
-	err := s.inspect(ctx, p, tenancy.FunctionMCPGetSchema, database, func(g *graph.Graph, pace func() error) (err error) {
+	err := s.inspect(ctx, p, tenancy.PermissionMCPGetSchema, database, func(g *graph.Graph, pace func() error) (err error) {
 		d, err = describe.Graph(g, pace)
 		return err
 	})
@@ -44,21 +44,21 @@ func (s *Service) ToolSchema(ctx context.Context, p tenancy.Principal, database 
 
 // ToolStats returns a database's counts for mcp.get_stats.
 func (s *Service) ToolStats(ctx context.Context, p tenancy.Principal, database string, charged *admission.Charge) (Stats, error) {
-	if err := s.beginTool(ctx, p, tenancy.FunctionMCPGetStats, database, charged); err != nil {
+	if err := s.beginTool(ctx, p, tenancy.PermissionMCPGetStats, database, charged); err != nil {
 		return Stats{}, err
 	}
-	return s.stats(ctx, p, tenancy.FunctionMCPGetStats, database)
+	return s.stats(ctx, p, tenancy.PermissionMCPGetStats, database)
 }
 
 // ToolDatabases lists the principal's databases for mcp.list_databases.
 func (s *Service) ToolDatabases(ctx context.Context, p tenancy.Principal, charged *admission.Charge) ([]DatabaseInfo, error) {
-	if err := s.gate.Allow(p, tenancy.FunctionMCPListDatabases); err != nil {
+	if err := s.gate.Allow(p, tenancy.PermissionMCPListDatabases); err != nil {
 		return nil, err
 	}
 	if err := s.gate.Charge(ctx, p, false, charged); err != nil {
 		return nil, s.Explain(err)
 	}
-	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionMCPListDatabases)
+	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionMCPListDatabases)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (s *Service) ToolDatabases(ctx context.Context, p tenancy.Principal, charge
 
 // ToolClusterStatus returns the cluster as this node sees it, for the operator's mcp.cluster_status.
 func (s *Service) ToolClusterStatus(ctx context.Context, p tenancy.Principal) (survey.Status, error) {
-	if err := s.Allow(p, tenancy.FunctionMCPClusterStatus); err != nil {
+	if err := s.Allow(p, tenancy.PermissionMCPClusterStatus); err != nil {
 		return survey.Status{}, err
 	}
 	return s.node.Status(ctx), nil
@@ -75,7 +75,7 @@ func (s *Service) ToolClusterStatus(ctx context.Context, p tenancy.Principal) (s
 
 // ToolTenants lists the accounts by number, for the operator's mcp.list_tenants.
 func (s *Service) ToolTenants(ctx context.Context, p tenancy.Principal) ([]tenancy.Account, error) {
-	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionMCPListTenants)
+	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionMCPListTenants)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func (s *Service) ToolTenants(ctx context.Context, p tenancy.Principal) ([]tenan
 
 // ToolTenantUsage returns one tenant's account and usage, for the operator's mcp.tenant_usage.
 func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id string) (tenants.Usage, error) {
-	registry, err := s.gate.Registry(ctx, p, tenancy.FunctionMCPTenantUsage)
+	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionMCPTenantUsage)
 	if err != nil {
 		return tenants.Usage{}, err
 	}
@@ -96,7 +96,7 @@ func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id s
 }
 
 // beginTool authorizes a tenant's call, and charges it after all checks that could refuse it.
-func (s *Service) beginTool(ctx context.Context, p tenancy.Principal, f tenancy.Function, database string, charged *admission.Charge) error {
+func (s *Service) beginTool(ctx context.Context, p tenancy.Principal, f tenancy.Permission, database string, charged *admission.Charge) error {
 	if err := s.gate.Check(p, f); err != nil {
 		return s.Explain(err)
 	}

@@ -25,7 +25,7 @@ func commitWithin(n *apitest.Node, key, id string, most time.Duration) (transact
 	return n.Service.Transactions().Commit(ctx, p, id, time.Now().UnixMilli())
 }
 
-// TestTransactions_BehindAMachineThatHangs: the leader's machine applies nothing for a while, so its lane waits. A commit
+// TestTransactions_BehindAMachineThatHangs: the leader's machine applies nothing for a while, so its write queue waits. A commit
 // that is in the log is never reported as failed. One that did not begin is undone, and its transaction stays open.
 func TestTransactions_BehindAMachineThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

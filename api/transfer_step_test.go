@@ -28,8 +28,8 @@ func TestBuilder_GoldenBytes(t *testing.T) {
 func FuzzApply(f *testing.F) {
 	f.Add(example())
 	f.Fuzz(func(t *testing.T, data []byte) {
-		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
-		receipt, err := step.Apply(step.Step{Data: data, Skip: true}, step.Lane{
+		draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		receipt, err := step.Apply(step.Step{Data: data, Skip: true}, step.WriteQueue{
 			Draft: draft, Pace: func() error { return nil }, PartsSent: func() int { return 0 },
 			Run: func(string, *value.Map) (cypher.Stats, error) { return cypher.Stats{}, nil },
 		})

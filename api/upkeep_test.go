@@ -39,7 +39,7 @@ func TestOfflineKey_IsAddedByAFollowerOnceItHasAMajority(t *testing.T) {
 		key, part, generated := tenancy.GenerateKey(tenancy.KeyOperator, rand.Reader)
 		encoded, err := tenancy.EncodeKeyRecord(&tenancy.KeyRecord{
 			ID: part.ID, Name: "rescue", Kind: tenancy.KeyOperator, Role: tenancy.RoleOperator,
-			SecretSHA256: part.SecretHash, AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1,
+			SecretSHA256: part.SecretHash, AllowedFunctions: tenancy.EveryPermission(), AuthVersion: 1,
 		})
 		path := filepath.Join(n.Dir, provision.FilePendingKey)
 		c.Links.Isolate(n.Name)

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// Apply is one goroutine, and most of its time on a follower goes into computing each write's next version. The leader's lanes do
+// Apply is one goroutine, and most of its time on a follower goes into computing each write's next version. The leader's write queues do
 // that side by side, so followers would limit the cluster. Before a batch is applied, the writes of different databases are therefore
 // computed on several goroutines.
 //
@@ -44,7 +44,7 @@ type aheadWrite struct {
 // writeChain is a run of writes to one database, each made for the result of the one before.
 type writeChain struct {
 	base       *graph.Graph
-	stamp      graph.Stamp // after the last write
+	stamp      graph.VersionID // after the last write
 	writes     []*aheadWrite
 	operations int
 	patience   patience

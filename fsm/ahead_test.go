@@ -57,7 +57,7 @@ func TestComputeAhead_DecidesNothing(t *testing.T) {
 	}
 }
 
-func countComputedAhead(m *Machine, entries []*hraft.Log) (n int) {
+func countComputedAhead(m *StateMachine, entries []*hraft.Log) (n int) {
 	m.apply.Lock()
 	defer m.apply.Unlock()
 	b := m.begin()

@@ -15,12 +15,12 @@ import (
 const maxBatchBytes = 4 << 20
 
 // Apply implements hraft.FSM.
-func (m *Machine) Apply(entry *hraft.Log) any { return m.ApplyBatch([]*hraft.Log{entry})[0] }
+func (m *StateMachine) Apply(entry *hraft.Log) any { return m.ApplyBatch([]*hraft.Log{entry})[0] }
 
 // ApplyBatch implements hraft.BatchingFSM. It applies the entries in one store batch (several if they are large) and
 // commits it together with the last index and term. The response to a command entry is a []any with one Result per
 // command. Entries at or below the applied index are skipped without being decoded.
-func (m *Machine) ApplyBatch(entries []*hraft.Log) (answers []any) {
+func (m *StateMachine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 	m.apply.Lock()
 	defer m.apply.Unlock()
 	if m.StoreUnreadable() != nil {

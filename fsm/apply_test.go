@@ -61,10 +61,10 @@ func TestApply_OrderOfChecks(t *testing.T) {
 		{"an unknown database before a kept id", func(c *command.GraphWrite) { c.Database, c.Idempotency.Hash = 7, [32]byte{9} }, ErrDatabaseUnknown},
 		{"a kept id of another request before the term", func(c *command.GraphWrite) { c.Idempotency.Hash, c.Term = [32]byte{9}, 9 }, ErrIdempotencyMismatch},
 		{"an old request before the base", func(c *command.GraphWrite) {
-			c.Idempotency.Key, c.Idempotency.ArrivedMs, c.Changes.Base = "two", r.timeMs-WindowMs-1, graph.Stamp{}
+			c.Idempotency.Key, c.Idempotency.ArrivedMs, c.Changes.Base = "two", r.timeMs-WindowMs-1, graph.VersionID{}
 		}, ErrIdempotencyExpired},
 		{"the term before the quota", func(c *command.GraphWrite) { c.Idempotency, c.Term = nil, 9 }, ErrConflict},
-		{"the base before the quota", func(c *command.GraphWrite) { c.Idempotency, c.Changes.Base = nil, graph.Stamp{} }, ErrConflict},
+		{"the base before the quota", func(c *command.GraphWrite) { c.Idempotency, c.Changes.Base = nil, graph.VersionID{} }, ErrConflict},
 		{"a stamp used before", func(c *command.GraphWrite) { c.Idempotency, c.Changes.Stamp = nil, wrote.Stamp }, ErrConflict},
 		{"the quota last", func(c *command.GraphWrite) { c.Idempotency = nil }, &tenancy.QuotaError{}},
 	} {

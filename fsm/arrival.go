@@ -18,7 +18,7 @@ import (
 func (b *moveBatch) beginArrival(c *command.BeginArrival) Result {
 	id := c.From.Tenant
 	old, known := b.state.tenants.Get(id.Number())
-	before := tenancy.Residence{Phase: tenancy.PhaseGone}
+	before := tenancy.Ownership{Phase: tenancy.PhaseGone}
 	if known {
 		before = old.residenceOrZero()
 	}
@@ -131,7 +131,7 @@ func (b *moveBatch) addArrivingRecords(c *command.AddArrivingRecords) Result {
 	for i, key := range keys {
 		known, err := getIdempotency(b.records.System().System, c.Tenant, key)
 		if b.must(err); known == nil { // the record gets a full lifetime: the source's order of expiry is not by tenant
-			records[i].Index, records[i].Stamp = b.entry, graph.Stamp{}
+			records[i].Index, records[i].Stamp = b.entry, graph.VersionID{}
 			b.idempotency.put(t, &command.GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: key}, *records[i])
 		}
 	}

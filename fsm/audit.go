@@ -88,11 +88,11 @@ func byNode(a, b command.AuditHead) int { return cmp.Compare(a.NodeID, b.NodeID)
 
 // AuditHeads returns the latest replicated head of each node's audit log, sorted by node id. The caller must not modify
 // the slice.
-func (m *Machine) AuditHeads() []command.AuditHead { return m.published.Load().audit.heads }
+func (m *StateMachine) AuditHeads() []command.AuditHead { return m.published.Load().audit.heads }
 
 // AdminChain returns the number of applied administrative commands, and the hash of the last one. It is equal on all
 // nodes that have applied the same entries.
-func (m *Machine) AdminChain() (seq uint64, hash command.AuditHash) {
+func (m *StateMachine) AdminChain() (seq uint64, hash command.AuditHash) {
 	audit := m.published.Load().audit
 	return audit.seq, audit.hash
 }

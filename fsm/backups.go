@@ -21,4 +21,4 @@ func (b *clusterBatch) expectBackups(c *command.ExpectBackups) Result {
 }
 
 // ExpectsBackups reports whether the cluster has had scheduled backups, and its operator has not switched them off.
-func (m *Machine) ExpectsBackups() bool { return m.published.Load().cluster.expectsBackups }
+func (m *StateMachine) ExpectsBackups() bool { return m.published.Load().cluster.expectsBackups }

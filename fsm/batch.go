@@ -11,7 +11,7 @@ import (
 // A component's fields name the others that it calls; it has no reference to the batch.
 type batch struct {
 	batchContext
-	machine *Machine
+	machine *StateMachine
 	events  []watchEvent
 
 	tenants     tenantBatch
@@ -59,7 +59,7 @@ type committedState interface {
 }
 
 // begin resets the machine's batch and returns it. The caller holds apply, and releases the batch before the lock.
-func (m *Machine) begin() *batch {
+func (m *StateMachine) begin() *batch {
 	b := &m.batch
 	*b = batch{machine: m, batchContext: batchContext{state: m.state, records: m.store.NewBatch(), stopper: m, entry: m.Applied()}}
 	b.patience = patience(m.config.SearchIndexTime)
@@ -68,7 +68,7 @@ func (m *Machine) begin() *batch {
 }
 
 // connect gives each component its dependencies.
-func (b *batch) connect(m *Machine) {
+func (b *batch) connect(m *StateMachine) {
 	c := &b.batchContext
 	c.gateway = &b.hub
 	b.tenants = tenantBatch{

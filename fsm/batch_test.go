@@ -20,7 +20,7 @@ func TestBatch_ComponentsHaveTheirDependencies(t *testing.T) {
 		components++
 		for field, dependency := range v.Fields() {
 			switch kind := dependency.Kind(); {
-			case field.Type == reflect.TypeFor[*batch](), field.Type == reflect.TypeFor[*Machine]():
+			case field.Type == reflect.TypeFor[*batch](), field.Type == reflect.TypeFor[*StateMachine]():
 				t.Errorf("%s.%s reaches everything: name the components that it needs", component.Name, field.Name)
 			case (kind == reflect.Pointer || kind == reflect.Interface) && dependency.IsNil():
 				t.Errorf("connect does not set %s.%s", component.Name, field.Name)

@@ -72,7 +72,7 @@ type cacheEntry struct {
 	// The remaining fields are guarded by Cache.stepping.
 
 	// The database has had the stamp seen since the time unchanged, and has needed an image since the time needed.
-	seen              graph.Stamp
+	seen              graph.VersionID
 	unchanged, needed time.Time
 	// The earliest times for its next image, if it is quiet or busy then.
 	nextQuiet, nextBusy time.Time

@@ -66,7 +66,7 @@ func (c *Cache) load(at place, records graph.Reader, limit graph.ImageLimit) (g 
 }
 
 // read loads a version from the files of an entry, which may be nil. It returns nil if they are of no use.
-func (c *Cache) read(e *cacheEntry, records graph.Reader, stamp graph.Stamp, limit graph.ImageLimit, pause func()) (*graph.Graph, error) {
+func (c *Cache) read(e *cacheEntry, records graph.Reader, stamp graph.VersionID, limit graph.ImageLimit, pause func()) (*graph.Graph, error) {
 	if e == nil {
 		return nil, nil
 	}

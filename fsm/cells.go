@@ -274,7 +274,7 @@ func (b *cellBatch) reservation(route tenancy.Route) (at tenancy.Location, found
 }
 
 // takeReservation gives the account of a cell's new tenant its number, and returns its residence.
-func (b *cellBatch) takeReservation(account *tenancy.Account) (*tenancy.Residence, error) {
+func (b *cellBatch) takeReservation(account *tenancy.Account) (*tenancy.Ownership, error) {
 	route := tenancy.RouteOfName(account.Name)
 	if account.UserID != "" {
 		route = tenancy.RouteOfUser(account.UserID)
@@ -285,7 +285,7 @@ func (b *cellBatch) takeReservation(account *tenancy.Account) (*tenancy.Residenc
 	}
 	b.records.System().Delete(store.Cells, append([]byte(reservationPrefix), route[:]...))
 	account.ID = at.Tenant
-	return &tenancy.Residence{Epoch: at.Epoch, Move: at.Epoch}, nil
+	return &tenancy.Ownership{Epoch: at.Epoch, Move: at.Epoch}, nil
 }
 
 // hostsUser reports whether this cluster applies HiveHub's rows about a user. Every cell reads all of them.

@@ -6,7 +6,7 @@ package fsm
 // countColumns updates the accounted memory of a pinned database's column caches. Caches never cause an eviction: they
 // are dropped if they exceed the budget. If the apply lock is busy it does nothing, and the next reader or write does
 // the update.
-func (r *Residency) countColumns(d *database) {
+func (r *GraphCache) countColumns(d *database) {
 	if d.published.Load().columnBytes() == d.columnBytes.Load() || !r.env.apply.TryLock() {
 		return
 	}
@@ -21,7 +21,7 @@ func (r *Residency) countColumns(d *database) {
 }
 
 // dropTenantColumns frees the columns of a tenant's databases and reports whether there were any. The caller holds apply.
-func (r *Residency) dropTenantColumns(number uint64) (dropped bool) {
+func (r *GraphCache) dropTenantColumns(number uint64) (dropped bool) {
 	if t, ok := r.tenant(number); ok {
 		for _, d := range t.databases {
 			dropped = r.dropColumns(d) || dropped
@@ -30,7 +30,7 @@ func (r *Residency) dropTenantColumns(number uint64) (dropped bool) {
 	return dropped
 }
 
-func (r *Residency) dropColumns(d *database) bool {
+func (r *GraphCache) dropColumns(d *database) bool {
 	g := d.published.Load().graph
 	if g == nil || d.columnBytes.Load() == 0 {
 		return false
@@ -41,7 +41,7 @@ func (r *Residency) dropColumns(d *database) bool {
 }
 
 // recount updates a database's accounted memory after its column caches, and nothing else, have changed.
-func (r *Residency) recount(d *database) { r.account(d, d.accounted-d.columnBytes.Load()) }
+func (r *GraphCache) recount(d *database) { r.account(d, d.accounted-d.columnBytes.Load()) }
 
 func (v *version) columnBytes() uint64 {
 	if v.graph == nil {

@@ -23,8 +23,8 @@ type environment struct {
 }
 
 // newMachine creates a machine without a store, and connects its components.
-func newMachine(config Config) *Machine {
-	m := &Machine{
+func newMachine(config Config) *StateMachine {
+	m := &StateMachine{
 		config: config, watches: newWatches(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
 	}
 	m.events, m.expiries.machine = m.watches, m
@@ -37,7 +37,7 @@ func newMachine(config Config) *Machine {
 	m.integrity = &Integrity{env: env, damaged: make(chan struct{}, 1)}
 	m.integrity.impaired.places = newIndex(Place.Compare)
 	m.cache = newCache(env, config.Cache)
-	m.residency = &Residency{
+	m.residency = &GraphCache{
 		env: env, cache: m.cache, integrity: m.integrity, unbuilt: m.unbuilt,
 		tenant: func(number uint64) (*tenant, bool) { return m.state.tenants.Get(number) },
 		wanted: make(chan []tenancy.ID, 1), configuredBytes: config.MemoryBudgetBytes,
@@ -57,19 +57,19 @@ func newMachine(config Config) *Machine {
 }
 
 // Residency returns the component that decides which databases are in memory.
-func (m *Machine) Residency() *Residency { return m.residency }
+func (m *StateMachine) Residency() *GraphCache { return m.residency }
 
 // Cache returns the component that keeps images of large databases on disk.
-func (m *Machine) Cache() *Cache { return m.cache }
+func (m *StateMachine) Cache() *Cache { return m.cache }
 
 // Indexer returns the component that builds indexes in the background.
-func (m *Machine) Indexer() *Indexer { return m.indexer }
+func (m *StateMachine) Indexer() *Indexer { return m.indexer }
 
 // Integrity returns the component that detects damaged databases.
-func (m *Machine) Integrity() *Integrity { return m.integrity }
+func (m *StateMachine) Integrity() *Integrity { return m.integrity }
 
 // LayerMerger returns the component that merges the layers of multi-part writes in the background.
-func (m *Machine) LayerMerger() *LayerMerger { return m.merger }
+func (m *StateMachine) LayerMerger() *LayerMerger { return m.merger }
 
 // LedgerFeed returns the component that reports changes of the ledger.
-func (m *Machine) LedgerFeed() *LedgerFeed { return m.ledgerFeed }
+func (m *StateMachine) LedgerFeed() *LedgerFeed { return m.ledgerFeed }

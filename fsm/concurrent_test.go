@@ -76,7 +76,7 @@ func TestMachine_ReadersBesideApplySnapshotAndRestore(t *testing.T) {
 	}
 }
 
-func readAll(t *testing.T, m *Machine, id tenancy.ID) {
+func readAll(t *testing.T, m *StateMachine, id tenancy.ID) {
 	before := m.Applied()
 	g, index, err := m.Version(id, 0)
 	if err != nil && !errors.Is(err, ErrDatabaseUnknown) {

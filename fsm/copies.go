@@ -148,7 +148,7 @@ func (b *restoreBatch) checkReplacement(t *tenant, name string) error {
 }
 
 // CheckReplacement returns the error with which a copy under a name would be refused, because of what earlier copies have replaced.
-func (m *Machine) CheckReplacement(id tenancy.ID, name string) error {
+func (m *StateMachine) CheckReplacement(id tenancy.ID, name string) error {
 	t, ok := m.Registry().tenant(id)
 	if !ok || m.FeatureLevel() < command.LevelTenantBounds {
 		return nil

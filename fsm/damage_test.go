@@ -141,7 +141,7 @@ func (n *hurtNode) flipped(at string, offset int) vfs.FS {
 
 // start follows a node's startup sequence: it opens and loads the machine, then replays the log from the newest
 // snapshot.
-func (n *hurtNode) start(fs vfs.FS) (m *Machine, err error) {
+func (n *hurtNode) start(fs vfs.FS) (m *StateMachine, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			fatal, ok := p.(*fatalError)
@@ -208,7 +208,7 @@ func TestScenario_AFlippedByteAnywhere(t *testing.T) {
 
 // look reads all data from a machine with a corrupt file, repairs the machine if it reports damage, and compares it
 // with a healthy one.
-func (n *hurtNode) look(t *testing.T, m *Machine) string {
+func (n *hurtNode) look(t *testing.T, m *StateMachine) string {
 	t.Helper()
 	if m.Applied() != n.m.Applied() {
 		t.Fatalf("it is at %d of %d", m.Applied(), n.m.Applied())
@@ -353,8 +353,8 @@ func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 	}
 	n.apply(n.keptWrite(n.other, "request-30", 1))
 	again := n.log[len(n.log)-1]
-	n.damageUntilMet(t, "Apply", again.Index-1, func(m *Machine) { m.Apply(again) })
-	n.damageUntilMet(t, "a look-up", again.Index-1, func(m *Machine) {
+	n.damageUntilMet(t, "Apply", again.Index-1, func(m *StateMachine) { m.Apply(again) })
+	n.damageUntilMet(t, "a look-up", again.Index-1, func(m *StateMachine) {
 		if _, found := m.IdempotencyRecord(n.other, "request-30"); !found {
 			t.Error("a record that cannot be read looks like an unused key")
 		}
@@ -365,7 +365,7 @@ func TestScenario_ApplyMeetsADamagedSystemSpace(t *testing.T) {
 }
 
 // damageUntilMet flips one byte of the store after the other, until a machine at an index finds it unreadable in use.
-func (n *hurtNode) damageUntilMet(t *testing.T, what string, index uint64, use func(*Machine)) {
+func (n *hurtNode) damageUntilMet(t *testing.T, what string, index uint64, use func(*StateMachine)) {
 	met := false
 	for _, at := range n.files("/node/store-1") {
 		size := len(readOn(t, n.disk, at))

@@ -101,7 +101,7 @@ func (d *database) current() *version {
 type databaseBatch struct {
 	*batchContext
 	tenants   *tenantBatch
-	residency *Residency
+	residency *GraphCache
 	unbuilt   *indexQueue
 	expiries  *Expiries
 	streams   *streamBatch

@@ -7,7 +7,7 @@ import (
 )
 
 // DatabaseState returns the Meta and the state records of a database's applied version, without loading the database.
-func (m *Machine) DatabaseState(at Place) (meta graph.Meta, state graph.State, err error) {
+func (m *StateMachine) DatabaseState(at Place) (meta graph.Meta, state graph.State, err error) {
 	err = m.residency.env.readRecords(place{at.Tenant, at.Database}, func(records graph.Reader) (err error) {
 		if meta, err = graph.LoadMeta(records); err == nil {
 			state, err = graph.LoadState(records)

@@ -22,7 +22,7 @@ type Place struct {
 // Vote is this node's version stamp and digest of one database at the log index of a DigestMark command (R18).
 type Vote struct {
 	Place
-	Stamp  graph.Stamp
+	Stamp  graph.VersionID
 	Digest graph.Digest
 	// Whole is true if the node knows of no damage to its copy. A vote without it never counts towards a majority.
 	Whole bool
@@ -191,7 +191,7 @@ const maxDisagreements = 64
 type Disagreement struct {
 	Tenant       tenancy.ID
 	Database     tenancy.DatabaseID
-	Stamp        graph.Stamp
+	Stamp        graph.VersionID
 	Ours, Theirs graph.Digest
 	// Index is the log index of the DigestMark command that revealed the mismatch.
 	Index uint64

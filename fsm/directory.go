@@ -81,10 +81,10 @@ func readRoute(sys store.System, route tenancy.Route) (tenancy.ID, error) {
 
 // Directory reads the home's directory as of the last applied entry, and the tombstones of keys and statuses of tenants that every
 // cluster keeps. It is safe for concurrent use.
-type Directory struct{ machine *Machine }
+type Directory struct{ machine *StateMachine }
 
 // Directory returns a reader of the directory.
-func (m *Machine) Directory() Directory { return Directory{m} }
+func (m *StateMachine) Directory() Directory { return Directory{m} }
 
 func (d Directory) read(use func(store.System) error) error {
 	d.machine.handles.RLock()

@@ -60,7 +60,7 @@ func (r *Reclaimer) DiscardStore(missingBytes uint64) (bool, error) {
 }
 
 // discardStore puts an empty store in the place of the live one, and deletes all others.
-func (m *Machine) discardStore() error {
+func (m *StateMachine) discardStore() error {
 	m.handles.Lock()
 	defer m.handles.Unlock()
 	m.apply.Lock()

@@ -4,9 +4,9 @@
 // # Overview
 //
 //	Open, Load            open the store; tenants, keys and databases are read while Raft elects a leader
-//	Machine.DryRun        applies a write in memory before it is proposed; a panic becomes the query's error (R12)
-//	Machine.Encode, Pack  encode commands for proposing, within the cluster's feature level (package command)
-//	Machine.ApplyBatch    skips entries that are already applied; passes each command to a component of batch (apply.go)
+//	StateMachine.DryRun        applies a write in memory before it is proposed; a panic becomes the query's error (R12)
+//	StateMachine.Encode, Pack  encode commands for proposing, within the cluster's feature level (package command)
+//	StateMachine.ApplyBatch    skips entries that are already applied; passes each command to a component of batch (apply.go)
 //	 ├ computeAhead       on a follower, first computes the writes of different databases in parallel (ahead.go)
 //	 ├ writes             checks tenant, database, idempotency key, term, base version and quotas, then writes records
 //	 ├ parts              stages one part of a large write, invisible until the last (multipart.go, layers.go)
@@ -19,8 +19,8 @@
 //	 ├ ledger             updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
 //	 ├ hub, billing       turn HiveHub's users and keys into tenants and API keys, and usage into reports (hub*.go)
 //	 └ commit             stores data, index and term atomically; then publishes versions, watch outcomes and the index
-//	Machine.Pin           returns a database's applied version, loading it on first use and preventing its eviction
-//	Machine.Writable      is like Pin, but also waits for the indexes that constraints need
+//	StateMachine.Pin           returns a database's applied version, loading it on first use and preventing its eviction
+//	StateMachine.Writable      is like Pin, but also waits for the indexes that constraints need
 //	Snapshot, Restore     stream store checkpoints, which are verified before CURRENT points at them (R23–R25)
 //
 // # Components
@@ -28,8 +28,8 @@
 // Machine applies the log and owns the store. Each component owns its own state, and is reached by the method of
 // Machine with its name:
 //
-//	Residency    loads, pins and evicts databases within the memory budget (R21)
-//	Cache        keeps images and journals of large databases on disk, from which Residency loads them quickly
+//	GraphCache    loads, pins and evicts databases within the memory budget (R21)
+//	Cache        keeps images and journals of large databases on disk, from which GraphCache loads them quickly
 //	Indexer      builds indexes in the background (R19)
 //	LayerMerger  merges the store layers of multi-part writes in the background
 //	Reclaimer    removes deleted data from the store, the snapshot and the images
@@ -136,7 +136,7 @@
 //   - The databases in memory stay within the memory budget, unless pinned tenants exceed it.
 //   - The behaviour of Apply changes only with the cluster's feature level. An entry that only a newer release can
 //     decode stops the node with an error that names its index.
-//   - Locks are acquired in this order: Machine.handles, the scrubber's lock, Machine.apply, then any other.
+//   - Locks are acquired in this order: Machine.handles, the scrubber's lock, StateMachine.apply, then any other.
 //
 // This package must not depend on Cypher, client protocols, the system clock, or which node is the leader.
 package fsm

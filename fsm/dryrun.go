@@ -17,8 +17,8 @@ const maxOffers = 1 << 14
 // written to the store.
 type DryRun struct {
 	place place
-	base  graph.Stamp
-	stamp graph.Stamp
+	base  graph.VersionID
+	stamp graph.VersionID
 	out   *graph.Output
 }
 
@@ -33,7 +33,7 @@ func (r *DryRun) RewrittenBytes(before graph.Meta) (uint64, error) {
 // DryRun does a dry run of a write against its base version, which need not be applied yet (R12). built is the
 // version that the query's draft produced, or nil. A panic is returned as an error. If the cluster's feature level
 // allows, it sets c.Size to the database's resulting size.
-func (m *Machine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (r *DryRun, err error) {
+func (m *StateMachine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (r *DryRun, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			r, err = nil, fmt.Errorf("dry run of a write: panic: %v\n%s", p, debug.Stack())
@@ -58,10 +58,10 @@ func (m *Machine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (r *Dr
 // within one.
 type offerKey struct {
 	place place
-	stamp graph.Stamp
+	stamp graph.VersionID
 }
 
-func keyOf(p place, stamp graph.Stamp) offerKey {
+func keyOf(p place, stamp graph.VersionID) offerKey {
 	return offerKey{p, stamp}
 }
 
@@ -84,12 +84,12 @@ func (o *Offers) Offer(r *DryRun) {
 }
 
 // Withdraw removes a cached dry-run result whose command will not be applied.
-func (o *Offers) Withdraw(t tenancy.ID, db tenancy.DatabaseID, stamp graph.Stamp) {
+func (o *Offers) Withdraw(t tenancy.ID, db tenancy.DatabaseID, stamp graph.VersionID) {
 	o.take(place{t, db}, stamp)
 }
 
 // take removes and returns a cached dry-run result, or nil if there is none.
-func (o *Offers) take(p place, stamp graph.Stamp) *DryRun {
+func (o *Offers) take(p place, stamp graph.VersionID) *DryRun {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	key := keyOf(p, stamp)
@@ -112,4 +112,4 @@ func (o *Offers) drop() {
 }
 
 // Offers returns the cache of dry-run results.
-func (m *Machine) Offers() *Offers { return m.offers }
+func (m *StateMachine) Offers() *Offers { return m.offers }

@@ -32,7 +32,7 @@ type Dump struct {
 // Dump returns a copy of the applied state: of all tenants if only is zero, otherwise of that tenant without its
 // database sets. It returns ErrDamaged if one of the databases is known to be damaged on this node. The caller must close
 // the dump.
-func (m *Machine) Dump(only tenancy.ID) (*Dump, error) {
+func (m *StateMachine) Dump(only tenancy.ID) (*Dump, error) {
 	checkpoint, err := m.snapshots.Checkpoint((&machineSnapshot{m, m.Applied()}).checkpoint)
 	if err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ func (b *clockBatch) pauseAfterJump(leadBeforeMs int64) {
 
 // Expiries knows, from their meta records, the databases that have expiry rules. It is safe for concurrent use.
 type Expiries struct {
-	machine *Machine
+	machine *StateMachine
 
 	mu      sync.Mutex      // acquired after apply; guards the next fields
 	running map[place]int64 // their due times, or 0
@@ -106,7 +106,7 @@ func dueEarlier(a, b DueDatabase) bool {
 }
 
 // Expiries returns the databases with expiry rules.
-func (m *Machine) Expiries() *Expiries { return &m.expiries }
+func (m *StateMachine) Expiries() *Expiries { return &m.expiries }
 
 // reset lists the databases of a state that was just loaded. The caller holds apply.
 func (x *Expiries) reset() {

@@ -15,7 +15,7 @@ import (
 // Feed gives readers the events of databases, tells them which have changed, and wakes those that wait. It loads no database, and is
 // safe for concurrent use.
 type Feed struct {
-	machine *Machine
+	machine *StateMachine
 	any     condition
 	readers atomic.Int64
 
@@ -44,7 +44,7 @@ type feedWaiters struct {
 }
 
 // Feed returns the change streams of the databases.
-func (m *Machine) Feed() *Feed { return &m.feed }
+func (m *StateMachine) Feed() *Feed { return &m.feed }
 
 // reset lists the streams of a state that was just published. The caller holds apply.
 func (f *Feed) reset() {

@@ -23,7 +23,7 @@ type History struct {
 }
 
 // History returns where the cluster's last restore or recovery began.
-func (m *Machine) History() History { return m.published.Load().cluster.history }
+func (m *StateMachine) History() History { return m.published.Load().cluster.history }
 
 // Precedes reports whether the first tenant was created before the fork, and the second one after it.
 func (h History) Precedes(earlier, later tenancy.ID) bool {

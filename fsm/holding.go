@@ -21,7 +21,7 @@ type Holding struct {
 }
 
 // Holding returns false if another cell owns the tenant, or its data was dropped. The account and the user are of one log index.
-func (m *Machine) Holding(id tenancy.ID) (Holding, bool) {
+func (m *StateMachine) Holding(id tenancy.ID) (Holding, bool) {
 	now := m.published.Load()
 	t, ok := now.registry.tenants.Get(id.Number())
 	if !ok || t.dropped() || !t.phase().Owns() {
@@ -46,7 +46,7 @@ func (m *Machine) Holding(id tenancy.ID) (Holding, bool) {
 func (h Hub) Retained() int { return h.now().hub.deleted.Len() }
 
 // MaxTenantBytes returns the size in memory to which one tenant may grow on this node.
-func (r *Residency) MaxTenantBytes() uint64 { return r.budgetBytes / 8 * growthShare }
+func (r *GraphCache) MaxTenantBytes() uint64 { return r.budgetBytes / 8 * growthShare }
 
 // readable reports whether a tenant's databases can be looked up. Those of a deleted user can only while a move copies them,
 // and those of an import only by number.

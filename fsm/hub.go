@@ -71,12 +71,12 @@ func (h hubState) snapshot() hubState {
 
 // Hub reads the replicated HiveHub (control plane) state as of the last applied entry. It implements hivehub.Machine
 // and is safe for concurrent use.
-type Hub struct{ machine *Machine }
+type Hub struct{ machine *StateMachine }
 
 var _ hivehub.Machine = Hub{}
 
 // Hub returns a reader of the replicated HiveHub state.
-func (m *Machine) Hub() Hub { return Hub{m} }
+func (m *StateMachine) Hub() Hub { return Hub{m} }
 
 func (h Hub) now() *published { return h.machine.published.Load() }
 

@@ -53,12 +53,12 @@ func (b *idempotencyBatch) resumable(c *command.GraphWrite) bool {
 }
 
 // IdempotencyRecord returns the record of a tenant's idempotency key, as far as this node has applied the log. Operators have the zero tenant.
-func (m *Machine) IdempotencyRecord(t tenancy.ID, key string) (*IdempotencyRecord, bool) {
+func (m *StateMachine) IdempotencyRecord(t tenancy.ID, key string) (*IdempotencyRecord, bool) {
 	return m.PartRecord(t, &command.IdempotencyKey{Key: key, Last: true})
 }
 
 // PartRecord is like IdempotencyRecord, but looks up one step of a multi-step request.
-func (m *Machine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*IdempotencyRecord, bool) {
+func (m *StateMachine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*IdempotencyRecord, bool) {
 	if CheckKey(key.Key) != nil {
 		return nil, false
 	}

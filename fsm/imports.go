@@ -157,18 +157,18 @@ func (b *importBatch) vacate(id tenancy.ID, label string) *tenant {
 		return t
 	}
 	if b.state.cells.Member() {
-		t = b.moves.setResidence(t, &tenancy.Residence{Phase: tenancy.PhaseGone})
+		t = b.moves.setResidence(t, &tenancy.Ownership{Phase: tenancy.PhaseGone})
 	}
 	return t
 }
 
 // checkComplete returns an error unless an import has the verified data, and nothing in this cluster is in the way of its tenant.
-func (b *importBatch) checkComplete(a *command.Admission, set uint32, verified []graph.Stamp) error {
+func (b *importBatch) checkComplete(a *command.Admission, set uint32, verified []graph.VersionID) error {
 	t, known := b.state.tenants.Get(a.Account.ID.Number())
 	if !known || !t.importing() || t.preparedSet().ID != set {
 		return ErrSetUnknown
 	}
-	if !slices.EqualFunc(t.databases, verified, func(d *database, stamp graph.Stamp) bool { return d.current().meta.Stamp == stamp }) {
+	if !slices.EqualFunc(t.databases, verified, func(d *database, stamp graph.VersionID) bool { return d.current().meta.Stamp == stamp }) {
 		return ErrConflict
 	}
 	return b.checkUnobstructed(t, a)
@@ -284,7 +284,7 @@ func (b *importBatch) activate(a *command.Admission) {
 		b.hub.setUser(&user)
 	}
 	if a.Cell != 0 {
-		t = b.moves.setResidence(t, &tenancy.Residence{Epoch: a.Epoch, Move: a.Epoch})
+		t = b.moves.setResidence(t, &tenancy.Ownership{Epoch: a.Epoch, Move: a.Epoch})
 		b.endLoss(id)
 	}
 	var usage tenancy.Usage
@@ -338,7 +338,7 @@ func (b *importBatch) deleteLost(c *command.DeleteLostTenant) Result {
 	}
 	t := b.vacate(c.Tenant, DeletedName(c.Tenant, "lost"))
 	b.records.System().Set(store.Databases, tenantSuffix(c.Tenant), binary.BigEndian.AppendUint32(nil, t.nextDatabase))
-	b.moves.setResidence(t, &tenancy.Residence{Epoch: epoch, Move: epoch})
+	b.moves.setResidence(t, &tenancy.Ownership{Epoch: epoch, Move: epoch})
 	b.tenants.ledger.closeBook(t.account)
 	b.endLoss(c.Tenant)
 	return Result{}

@@ -136,7 +136,7 @@ func (x *Indexer) installIndexes(d *database, build *graph.Build, pause func() e
 // Writable is like Pin, but also waits until the indexes selected by need are built on this node. A write needs the
 // indexes that back constraints, and a new leader needs all range indexes before it accepts writes (R19). It returns an
 // *IndexError if the build failed, or an error of Pin or of the context.
-func (m *Machine) Writable(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID, need graph.IndexNeed) (Pinned, error) {
+func (m *StateMachine) Writable(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID, need graph.IndexNeed) (Pinned, error) {
 	for {
 		p, err := m.Pin(ctx, t, db)
 		if err != nil || !p.Graph.Unbuilt(need) {
@@ -175,7 +175,7 @@ func (x *Indexer) awaitIndexes(ctx context.Context, at place, need graph.IndexNe
 type Indexer struct {
 	env       environment
 	unbuilt   *indexQueue
-	residency *Residency
+	residency *GraphCache
 	// progress wakes the callers that wait for an index, when a version is published or a build fails.
 	progress *condition
 	bill     func(tenancy.ID, time.Duration) // nil for no bills

@@ -41,7 +41,7 @@ type Ledger struct {
 var _ ledger.View = (*Ledger)(nil)
 
 // Ledger returns the newest published state of the ledger.
-func (m *Machine) Ledger() *Ledger {
+func (m *StateMachine) Ledger() *Ledger {
 	now := m.published.Load()
 	return &Ledger{cluster: now.ledger.cluster, books: now.ledger.books, registry: now.registry, logTimeMs: now.clock.settledMs(), level: now.cluster.featureLevel}
 }
@@ -138,7 +138,7 @@ func (v ledgerView) KeepsPreviousMonth() bool { return v.cluster.featureLevel >=
 type ledgerBatch struct {
 	*batchContext
 	tenants   *tenantBatch
-	residency *Residency
+	residency *GraphCache
 
 	changed bool
 }

@@ -62,7 +62,7 @@ func TestLedger_TickIsStoredAndPublished(t *testing.T) {
 	if before.Book(id) != nil {
 		t.Fatal("what was published has changed")
 	}
-	check := func(m *Machine) {
+	check := func(m *StateMachine) {
 		t.Helper()
 		l := m.Ledger()
 		month, ok := l.Book(id).Month(testPeriod)

@@ -41,7 +41,7 @@ func (b *batchContext) noteCluster(suffix []byte, id string) {
 }
 
 // Service returns the id that the cluster, or its home, had at first. Restores do not change it.
-func (m *Machine) Service() string {
+func (m *StateMachine) Service() string {
 	return cmp.Or(m.Registry().Cells().Service, m.History().Root, m.ClusterID())
 }
 

@@ -58,7 +58,7 @@ func (l *loading) restart() { l.queue, l.sizeBytes, l.full = nil, 0, false }
 
 // load reads a cold database into memory and pins it. One that turns out too large gets a second try, which knows its size, and ends
 // at once unless leaving out search indexes makes room.
-func (r *Residency) load(at place) (Pinned, error) {
+func (r *GraphCache) load(at place) (Pinned, error) {
 	pinned, err := r.loadOnce(at, withReservation)
 	if _, large := errors.AsType[*TooBigError](err); large {
 		return r.loadOnce(at, withReservation)
@@ -75,7 +75,7 @@ const (
 )
 
 // loadOnce is one try of load. Concurrent callers share it.
-func (r *Residency) loadOnce(at place, mode loadMode) (Pinned, error) {
+func (r *GraphCache) loadOnce(at place, mode loadMode) (Pinned, error) {
 	r.env.handles.RLock()
 	defer r.env.handles.RUnlock()
 	r.env.apply.Lock()
@@ -122,7 +122,7 @@ func (r *Residency) loadOnce(at place, mode loadMode) (Pinned, error) {
 
 // findToLoad returns a database and its tenant, or an error if it is unknown or the store is closed. The caller holds
 // apply.
-func (r *Residency) findToLoad(at place) (*tenant, *database, error) {
+func (r *GraphCache) findToLoad(at place) (*tenant, *database, error) {
 	if r.env.store() == nil {
 		return nil, nil, errClosed
 	}
@@ -139,7 +139,7 @@ func (r *Residency) findToLoad(at place) (*tenant, *database, error) {
 
 // loadFor reads a database from a store snapshot while Apply continues, then replays the queued writes under the apply
 // lock.
-func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
+func (r *GraphCache) loadFor(d *database, l *loading) (*version, error) {
 	for range maxLoadAttempts {
 		r.env.apply.Lock()
 		l.restart()
@@ -164,14 +164,14 @@ func (r *Residency) loadFor(d *database, l *loading) (*version, error) {
 }
 
 // read builds a database's version. A load from its records checks them; after one from an image, the scrub has to.
-func (r *Residency) read(d *database, records graph.Reader, limit graph.ImageLimit) (*graph.Graph, error) {
+func (r *GraphCache) read(d *database, records graph.Reader, limit graph.ImageLimit) (*graph.Graph, error) {
 	g, cached, err := r.cache.load(d.place, records, limit)
 	d.unverified.Store(cached)
 	return g, err
 }
 
 // finishLoad replays the writes queued during a load and publishes the resulting version. The caller holds apply.
-func (r *Residency) finishLoad(d *database, l *loading, g *graph.Graph, err error) (*version, error) {
+func (r *GraphCache) finishLoad(d *database, l *loading, g *graph.Graph, err error) (*version, error) {
 	d.loading = nil
 	err = r.integrity.checkLoadError(d, err)
 	for i := 0; err == nil && i < len(l.queue); i++ {
@@ -199,7 +199,7 @@ func (r *Residency) finishLoad(d *database, l *loading, g *graph.Graph, err erro
 
 // checkLoaded checks that a loaded graph is the applied version and fits in the budget, and returns it as a version. The
 // caller holds apply.
-func (r *Residency) checkLoaded(d *database, g *graph.Graph, err error) (*version, error) {
+func (r *GraphCache) checkLoaded(d *database, g *graph.Graph, err error) (*version, error) {
 	if d.dropped {
 		return nil, ErrDatabaseUnknown
 	}

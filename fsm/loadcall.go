@@ -9,13 +9,13 @@ import (
 // goroutine of its own, and each caller waits for it only as long as its context lasts. A load that all callers have left
 // goes on, so that a later query finds the database in memory. Close waits for it through the handles lock.
 
-// loadCalls are the calls of Residency.load in progress, at most one for each database.
+// loadCalls are the calls of GraphCache.load in progress, at most one for each database.
 type loadCalls struct {
 	mu    sync.Mutex // guards calls and their users
 	calls map[place]*loadCall
 }
 
-// loadCall is one call of Residency.load. All fields but users are written before done is closed.
+// loadCall is one call of GraphCache.load. All fields but users are written before done is closed.
 type loadCall struct {
 	done chan struct{}
 	// users counts the waiting callers plus the loading goroutine. The last one to leave releases the pin.
@@ -27,7 +27,7 @@ type loadCall struct {
 }
 
 // joinLoad returns the call that loads a database, and starts it if there is none. leaveLoad must follow.
-func (r *Residency) joinLoad(at place) *loadCall {
+func (r *GraphCache) joinLoad(at place) *loadCall {
 	r.loads.mu.Lock()
 	defer r.loads.mu.Unlock()
 	call := r.loads.calls[at]
@@ -43,7 +43,7 @@ func (r *Residency) joinLoad(at place) *loadCall {
 	return call
 }
 
-func (r *Residency) runLoad(at place, call *loadCall) {
+func (r *GraphCache) runLoad(at place, call *loadCall) {
 	r.waiting.Add(1) // for callers that join later
 	call.freed = r.freed.Next()
 	call.pinned, call.err = r.load(at)
@@ -55,7 +55,7 @@ func (r *Residency) runLoad(at place, call *loadCall) {
 	close(call.done)
 }
 
-func (r *Residency) leaveLoad(call *loadCall) {
+func (r *GraphCache) leaveLoad(call *loadCall) {
 	r.loads.mu.Lock()
 	call.users--
 	last := call.users == 0
@@ -67,7 +67,7 @@ func (r *Residency) leaveLoad(call *loadCall) {
 
 // awaitLoad waits for one attempt to load a database, and pins it. If it returns neither a graph nor an error, the database
 // has left memory again. With errNoRoom, freed is closed when another attempt may succeed.
-func (r *Residency) awaitLoad(ctx context.Context, at place) (p Pinned, freed <-chan struct{}, err error) {
+func (r *GraphCache) awaitLoad(ctx context.Context, at place) (p Pinned, freed <-chan struct{}, err error) {
 	call := r.joinLoad(at)
 	defer r.leaveLoad(call)
 	select {

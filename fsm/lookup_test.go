@@ -108,7 +108,7 @@ func TestLookup_IndexesEqualScans(t *testing.T) {
 	})
 }
 
-func checkIndexes(t *rapid.T, m *Machine, after string) {
+func checkIndexes(t *rapid.T, m *StateMachine, after string) {
 	type lookups struct {
 		Tenants, Waiting, Overdue int
 		PeriodsOver               []string

@@ -87,4 +87,4 @@ func (st *state) loadLost(sys store.System) error {
 
 // Lost reports whether corruption has prevented a write to any database on this node. If so, its idempotency records
 // may be incomplete.
-func (m *Machine) Lost() bool { return m.published.Load().lost }
+func (m *StateMachine) Lost() bool { return m.published.Load().lost }

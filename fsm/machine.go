@@ -22,7 +22,7 @@ import (
 // StoreOptions configures the store. It is aliased here because only fsm and graph may import package store (LAW 3).
 type StoreOptions = store.Options
 
-// Config configures a Machine.
+// Config configures a StateMachine.
 type Config struct {
 	// Dir is the directory that holds the live store and the snapshots.
 	Dir string
@@ -44,9 +44,9 @@ type Config struct {
 	Fatal func(index uint64, err error)
 }
 
-// Machine is the replicated state machine. Raft calls Apply, ApplyBatch, Snapshot and Restore; everything else is safe
+// StateMachine is the replicated state machine. Raft calls Apply, ApplyBatch, Snapshot and Restore; everything else is safe
 // for concurrent use.
-type Machine struct {
+type StateMachine struct {
 	config    Config
 	live      *store.Live
 	snapshots *snapshot.Store
@@ -54,7 +54,7 @@ type Machine struct {
 	watches    *Watches
 	events     eventSink // receives the outcomes of applied commands, for the watches
 	offers     *Offers
-	residency  *Residency
+	residency  *GraphCache
 	cache      *Cache
 	indexer    *Indexer
 	unbuilt    *indexQueue
@@ -87,12 +87,12 @@ type Machine struct {
 	coldSchemas coldSchemas
 }
 
-var _ hraft.BatchingFSM = (*Machine)(nil)
+var _ hraft.BatchingFSM = (*StateMachine)(nil)
 
 // published is the immutable snapshot of the state that readers see, at one applied index.
 type published struct {
 	applied  uint64
-	at       time.Time // of the publication, only for Machine.Time
+	at       time.Time // of the publication, only for StateMachine.Time
 	cluster  clusterRecord
 	clock    clockRecord
 	registry *Registry
@@ -105,7 +105,7 @@ type published struct {
 }
 
 // Close ends all watches, then flushes and closes the store. Raft must be shut down first.
-func (m *Machine) Close() error {
+func (m *StateMachine) Close() error {
 	m.watches.EndAll(OutcomeClosed, 0)
 	m.handles.Lock()
 	defer m.handles.Unlock()
@@ -121,40 +121,40 @@ func (m *Machine) Close() error {
 }
 
 // Applied returns the index of the last entry whose effect is published.
-func (m *Machine) Applied() uint64 { return m.published.Load().applied }
+func (m *StateMachine) Applied() uint64 { return m.published.Load().applied }
 
 // AppliedTerm returns the Raft term of the last successfully applied TermStart command, or 0 if there was none.
-func (m *Machine) AppliedTerm() uint64 { return m.published.Load().clock.term }
+func (m *StateMachine) AppliedTerm() uint64 { return m.published.Load().clock.term }
 
 // TermIndex returns the log index of the last successfully applied TermStart command.
-func (m *Machine) TermIndex() uint64 { return m.published.Load().clock.termIndex }
+func (m *StateMachine) TermIndex() uint64 { return m.published.Load().clock.termIndex }
 
 // LogTimeMs returns the time of the last applied entry, with provisional jumps, in Unix milliseconds (R29).
-func (m *Machine) LogTimeMs() int64 { return m.published.Load().clock.logTimeMs }
+func (m *StateMachine) LogTimeMs() int64 { return m.published.Load().clock.logTimeMs }
 
 // ClusterID returns the cluster's id, or "" until the ClusterInit command is applied.
-func (m *Machine) ClusterID() string { return m.published.Load().cluster.id }
+func (m *StateMachine) ClusterID() string { return m.published.Load().cluster.id }
 
 // Epoch returns how often the cluster was restored or recovered.
-func (m *Machine) Epoch() uint32 { return m.published.Load().cluster.epoch }
+func (m *StateMachine) Epoch() uint32 { return m.published.Load().cluster.epoch }
 
 // FeatureLevel returns the cluster's feature level, which determines the commands that the leader may propose (R17).
-func (m *Machine) FeatureLevel() uint32 { return m.published.Load().cluster.featureLevel }
+func (m *StateMachine) FeatureLevel() uint32 { return m.published.Load().cluster.featureLevel }
 
 // MaxDatabaseBytes returns the cluster-wide limit on a database's stored size. tenancy.MaxLimit means no limit.
-func (m *Machine) MaxDatabaseBytes() uint64 { return m.published.Load().cluster.maxDatabaseBytes }
+func (m *StateMachine) MaxDatabaseBytes() uint64 { return m.published.Load().cluster.maxDatabaseBytes }
 
 // Registry returns the newest published snapshot of tenants, keys and databases.
-func (m *Machine) Registry() *Registry { return m.published.Load().registry }
+func (m *StateMachine) Registry() *Registry { return m.published.Load().registry }
 
 // Snapshots returns the store of Raft's snapshots.
-func (m *Machine) Snapshots() hraft.SnapshotStore { return m.snapshots }
+func (m *StateMachine) Snapshots() hraft.SnapshotStore { return m.snapshots }
 
 // SnapshotTaken returns when the newest snapshot was written; zero if there is none.
-func (m *Machine) SnapshotTaken() (time.Time, error) { return m.snapshots.Taken() }
+func (m *StateMachine) SnapshotTaken() (time.Time, error) { return m.snapshots.Taken() }
 
 // Flush writes the applied state to disk, so that a restart does not have to replay it from the log.
-func (m *Machine) Flush() error {
+func (m *StateMachine) Flush() error {
 	m.handles.RLock()
 	defer m.handles.RUnlock()
 	if m.store == nil {
@@ -164,7 +164,7 @@ func (m *Machine) Flush() error {
 }
 
 // DiskUsage returns how many bytes of disk the live store takes.
-func (m *Machine) DiskUsage() uint64 {
+func (m *StateMachine) DiskUsage() uint64 {
 	m.handles.RLock()
 	defer m.handles.RUnlock()
 	if m.store == nil {
@@ -175,18 +175,18 @@ func (m *Machine) DiskUsage() uint64 {
 
 // WaitApplied blocks until the applied index is at least index. If the context ends first, it returns the context's
 // cause.
-func (m *Machine) WaitApplied(ctx context.Context, index uint64) error {
+func (m *StateMachine) WaitApplied(ctx context.Context, index uint64) error {
 	return m.progress.Wait(ctx, func() bool { return m.Applied() >= index })
 }
 
 // WaitTerm blocks until the applied term is greater than after, and returns it.
-func (m *Machine) WaitTerm(ctx context.Context, after uint64) (uint64, error) {
+func (m *StateMachine) WaitTerm(ctx context.Context, after uint64) (uint64, error) {
 	err := m.progress.Wait(ctx, func() bool { return m.AppliedTerm() > after })
 	return m.AppliedTerm(), err
 }
 
 // Meta returns the metadata (counts, size, digest, stamp) of a database's applied version without loading the database.
-func (m *Machine) Meta(t tenancy.ID, db tenancy.DatabaseID) (graph.Meta, error) {
+func (m *StateMachine) Meta(t tenancy.ID, db tenancy.DatabaseID) (graph.Meta, error) {
 	d := m.Registry().find(place{t, db})
 	if d == nil {
 		return graph.Meta{}, ErrDatabaseUnknown
@@ -197,7 +197,7 @@ func (m *Machine) Meta(t tenancy.ID, db tenancy.DatabaseID) (graph.Meta, error) 
 // Digests returns the metadata of all databases at one applied index, ordered by tenant and database number. For a
 // database that is damaged on this node, the digest reflects the damaged records instead of the stored metadata. The name
 // of a database that is not live is followed by the id of its set.
-func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
+func (m *StateMachine) Digests() (applied uint64, list []DatabaseDigest) {
 	registry := m.Registry()
 	databases := slices.Collect(registry.databasesFrom(Place{}))
 	versions := make([]*version, 0, len(databases))
@@ -223,14 +223,14 @@ func (m *Machine) Digests() (applied uint64, list []DatabaseDigest) {
 
 // publishAll publishes the entire state at an applied index. The caller holds apply, or has exclusive access to the
 // machine.
-func (m *Machine) publishAll(applied uint64) {
+func (m *StateMachine) publishAll(applied uint64) {
 	m.ledgerFeed.record(nil, true, func() {
 		m.publish(applied, m.state.registry(), m.state.members.Copy(), m.state.ledger.snapshot(), m.state.hub.snapshot())
 	})
 	m.ledgerFeed.signal()
 }
 
-func (m *Machine) publish(applied uint64, registry *Registry, members ordered.Map[string, memberMark], books ledgerState, hub hubState) {
+func (m *StateMachine) publish(applied uint64, registry *Registry, members ordered.Map[string, memberMark], books ledgerState, hub hubState) {
 	m.published.Store(&published{
 		applied: applied, at: time.Now(), cluster: m.state.cluster, clock: m.state.clock, registry: registry, members: members,
 		ledger: books, hub: hub, audit: m.state.audit, passed: m.state.unreadable, lost: m.state.lost,
@@ -239,7 +239,7 @@ func (m *Machine) publish(applied uint64, registry *Registry, members ordered.Ma
 }
 
 // publishedIndex returns the applied index, or 0 if nothing has been published yet during Open.
-func (m *Machine) publishedIndex() uint64 {
+func (m *StateMachine) publishedIndex() uint64 {
 	if p := m.published.Load(); p != nil {
 		return p.applied
 	}
@@ -247,7 +247,7 @@ func (m *Machine) publishedIndex() uint64 {
 }
 
 // fail logs a fatal error at a log index and stops the node. It does not return.
-func (m *Machine) fail(index uint64, err error) {
+func (m *StateMachine) fail(index uint64, err error) {
 	m.config.Logger.Error("the state machine cannot continue", "index", index, "error", err.Error())
 	if m.config.Fatal != nil {
 		m.config.Fatal(index, err)

@@ -96,10 +96,10 @@ func (st *state) loadMembers(sys store.System) error {
 }
 
 // RemovedMember reports whether a node was permanently removed from this cluster (R32).
-func (m *Machine) RemovedMember(id string) bool { return m.Members().marked(id, memberRemoved) }
+func (m *StateMachine) RemovedMember(id string) bool { return m.Members().marked(id, memberRemoved) }
 
 // DrainingMember reports whether a node is marked as draining.
-func (m *Machine) DrainingMember(id string) bool { return m.Members().marked(id, memberDraining) }
+func (m *StateMachine) DrainingMember(id string) bool { return m.Members().marked(id, memberDraining) }
 
 func (s Members) marked(id string, as memberMark) bool {
 	mark, found := s.status.Get(id)
@@ -128,4 +128,4 @@ type Members struct {
 }
 
 // Members returns the status of the cluster's members at the applied index.
-func (m *Machine) Members() Members { return Members{m.published.Load().members} }
+func (m *StateMachine) Members() Members { return Members{m.published.Load().members} }

@@ -136,7 +136,7 @@ func (b *moveBatch) purge(t *tenant) *tenant {
 }
 
 // setResidence stores a tenant's residence, and returns the changed tenant.
-func (b *moveBatch) setResidence(t *tenant, r *tenancy.Residence) *tenant {
+func (b *moveBatch) setResidence(t *tenant, r *tenancy.Ownership) *tenant {
 	t = t.with(func(t *tenant) { t.residence = r })
 	if suffix := tenantKeyed(residencePrefix, t.account.ID); r == nil {
 		b.records.System().Delete(store.Cells, suffix)

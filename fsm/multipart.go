@@ -22,7 +22,7 @@ type partBatch struct {
 	quotas      *quotaBatch
 	idempotency *idempotencyBatch
 	offers      *Offers
-	residency   *Residency
+	residency   *GraphCache
 	merger      *LayerMerger
 }
 
@@ -154,7 +154,7 @@ func (b *partBatch) giveUp(c *command.GiveUpWrite) Result {
 
 // accountStaged accounts for the memory of a multi-part write in progress. The staged and the published version share
 // unchanged data, so the larger of the two counts. The caller holds apply.
-func (r *Residency) accountStaged(d *database) {
+func (r *GraphCache) accountStaged(d *database) {
 	if d.loading == nil && d.published.Load().graph != nil {
 		r.account(d, max(d.published.Load().memoryBytes, d.layers.staged.graph.MemoryBytes()))
 	}

@@ -32,9 +32,9 @@ func (r *rig) parts(t tenancy.ID, db tenancy.DatabaseID, limits graph.PartLimits
 		}
 		commands = append(commands, c)
 	}
-	next := func() graph.Stamp {
+	next := func() graph.VersionID {
 		r.sequence++
-		return graph.Stamp{Term: r.term, Sequence: r.sequence}
+		return graph.VersionID{Term: r.term, Sequence: r.sequence}
 	}
 	d := graph.NewDraft(base, next(), graph.DraftLimits{MaxOperations: 50_000, MaxBytes: 4 << 20})
 	d.HandOut(limits, next, func(p graph.Part) (graph.PartLimits, error) { part(p, false); return limits, nil })
@@ -47,7 +47,7 @@ func (r *rig) parts(t tenancy.ID, db tenancy.DatabaseID, limits graph.PartLimits
 	return commands, rest.Built.Meta()
 }
 
-func foldAll(t rapid.TB, m *Machine) {
+func foldAll(t rapid.TB, m *StateMachine) {
 	t.Helper()
 	if err := m.LayerMerger().Merge(func(bool) error { return nil }); err != nil {
 		t.Fatal(err)
@@ -162,7 +162,7 @@ func TestTap_OverflowsIfItHasMissedAPart(t *testing.T) {
 }
 
 // replayed applies a log to a second machine, with restarts, evictions and snapshots between the entries.
-func replayed(t *rapid.T, log []*hraft.Log) *Machine {
+func replayed(t *rapid.T, log []*hraft.Log) *StateMachine {
 	fs := vfs.NewMem()
 	m := openMachine(t, fs)
 	for rest := log; len(rest) > 0; {

@@ -24,7 +24,7 @@ const CommandEntry = hraft.LogCommand
 // Offline is a machine that is not attached to Raft, used for restore and recovery. Only an offline machine can be
 // modified outside the log. Errors that would stop a running node are returned instead; after one, the machine can only
 // be closed.
-type Offline struct{ *Machine }
+type Offline struct{ *StateMachine }
 
 // OpenOffline opens and loads a machine.
 func OpenOffline(config Config) (*Offline, error) {

@@ -13,9 +13,9 @@ import (
 const snapshotsName = "snapshots"
 
 // Open opens the machine in its directory, or creates an empty one, and reads only what Raft needs before it applies
-// anything. [Machine.Load] reads the rest in a goroutine while Raft elects a leader, which takes longer than reading
+// anything. [StateMachine.Load] reads the rest in a goroutine while Raft elects a leader, which takes longer than reading
 // ten thousand tenants.
-func Open(config Config) (*Machine, error) {
+func Open(config Config) (*StateMachine, error) {
 	if config.Logger == nil {
 		config.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -51,7 +51,7 @@ func Open(config Config) (*Machine, error) {
 }
 
 // openLive opens the live store and reads what Raft needs.
-func (m *Machine) openLive() (err error) {
+func (m *StateMachine) openLive() (err error) {
 	if m.store, err = m.live.Open(m.config.Store); err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (m *Machine) openLive() (err error) {
 
 // startEmpty sets a damaged store aside and starts with an empty one. BeforeStart then restores the newest snapshot into
 // it, and Raft applies the log from there.
-func (m *Machine) startEmpty(why error) error {
+func (m *StateMachine) startEmpty(why error) error {
 	m.config.Logger.Error("this node's store is damaged: rebuilding it from the newest snapshot and the log", "error", why.Error())
 	if err := m.live.SetAside(); err != nil {
 		return errors.Join(why, err)
@@ -74,7 +74,7 @@ func (m *Machine) startEmpty(why error) error {
 // Load reads the tenants, keys and databases. It must be called once after Open, and Apply blocks until it returns. If
 // a file is corrupt, the machine enters the unreadable state until it gets another node's store. Unknown records are
 // fatal, because a node must not serve only some of its tenants.
-func (m *Machine) Load() {
+func (m *StateMachine) Load() {
 	defer m.apply.Unlock()
 	err := m.state.load(m.store)
 	if errors.Is(err, store.ErrCorrupt) {
@@ -90,7 +90,7 @@ func (m *Machine) Load() {
 }
 
 // AwaitLoad returns once Load has finished. Every caller but Raft must wait for it.
-func (m *Machine) AwaitLoad() {
+func (m *StateMachine) AwaitLoad() {
 	m.apply.Lock()
 	defer m.apply.Unlock()
 }

@@ -18,7 +18,7 @@ type Pinned struct {
 	// a valid bookmark for data read from Graph.
 	Index uint64
 
-	residency *Residency
+	residency *GraphCache
 	database  *database
 }
 
@@ -33,7 +33,7 @@ func (p *Pinned) Release() {
 }
 
 // pinResident pins a database that is in memory.
-func (r *Residency) pinResident(at place) (Pinned, bool) {
+func (r *GraphCache) pinResident(at place) (Pinned, bool) {
 	t, ok := r.env.registry().tenant(at.tenant)
 	if !ok {
 		return Pinned{}, false
@@ -52,20 +52,20 @@ func (r *Residency) pinResident(at place) (Pinned, bool) {
 }
 
 // Budget returns the memory.budget setting in bytes, or 0 if there is no limit.
-func (r *Residency) Budget() uint64 { return r.configuredBytes }
+func (r *GraphCache) Budget() uint64 { return r.configuredBytes }
 
 // ResidentBytes returns the total size of the databases in memory, including reservations for loads in progress.
-func (r *Residency) ResidentBytes() uint64 { return r.bytes.Load() }
+func (r *GraphCache) ResidentBytes() uint64 { return r.bytes.Load() }
 
 // Resident reports whether a database is in memory.
-func (r *Residency) Resident(t tenancy.ID, db tenancy.DatabaseID) bool {
+func (r *GraphCache) Resident(t tenancy.ID, db tenancy.DatabaseID) bool {
 	d := r.env.registry().find(place{t, db})
 	return d != nil && d.published.Load().graph != nil
 }
 
 // KeepAge is for work that does not count as a use of a tenant. The returned function gives the tenant back its place in the order of
 // eviction. That also forgets the requests in between, but an active tenant's next one counts again.
-func (r *Residency) KeepAge(id tenancy.ID) (restore func()) {
+func (r *GraphCache) KeepAge(id tenancy.ID) (restore func()) {
 	t, ok := r.env.registry().tenant(id)
 	if !ok {
 		return func() {}
@@ -81,7 +81,7 @@ const growthShare = 7
 // CheckRoom returns a *TooBigError if the write that turns version base into built would make the tenant too large for
 // this node's memory, and a *tenancy.QuotaError if for its own allowance. A write that does not grow the database always passes. The leader calls it before proposing;
 // Apply must not, because budgets differ between nodes (LAW 4).
-func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
+func (r *GraphCache) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built *graph.Graph) error {
 	if d := r.growing(place{id, db}, base, built); d != nil {
 		return r.checkGrowth(d, built.MemoryBytes())
 	}
@@ -89,7 +89,7 @@ func (r *Residency) CheckRoom(id tenancy.ID, db tenancy.DatabaseID, base, built 
 }
 
 // growing returns the database of a write that makes it larger, or else nil.
-func (r *Residency) growing(at place, base, built *graph.Graph) *database {
+func (r *GraphCache) growing(at place, base, built *graph.Graph) *database {
 	if built.Meta().Bytes <= base.Meta().Bytes || built.MemoryBytes() <= base.MemoryBytes() {
 		return nil
 	}
@@ -97,7 +97,7 @@ func (r *Residency) growing(at place, base, built *graph.Graph) *database {
 }
 
 // CheckRoomForCopy is CheckRoom for a second database as large as a pinned one.
-func (r *Residency) CheckRoomForCopy(id tenancy.ID, source tenancy.DatabaseID) error {
+func (r *GraphCache) CheckRoomForCopy(id tenancy.ID, source tenancy.DatabaseID) error {
 	d := r.env.registry().find(place{id, source})
 	if d == nil {
 		return ErrDatabaseUnknown
@@ -105,7 +105,7 @@ func (r *Residency) CheckRoomForCopy(id tenancy.ID, source tenancy.DatabaseID) e
 	return r.checkGrowth(d, 2*d.published.Load().memoryBytes)
 }
 
-func (r *Residency) checkGrowth(d *database, own uint64) error {
+func (r *GraphCache) checkGrowth(d *database, own uint64) error {
 	most := min(r.MaxTenantBytes(), r.allowance(d))
 	others := r.measure(d, own, most).all
 	size := own + others
@@ -123,12 +123,12 @@ func (r *Residency) checkGrowth(d *database, own uint64) error {
 // first, which may have to wait for other tenants to be unpinned. Pin returns ErrDatabaseUnknown, ErrDamaged, a
 // *TooBigError, ErrMemoryFull if ctx ends while it waits for memory, the cause of ctx if it ends during the load, or
 // the load's error.
-func (m *Machine) Pin(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) (Pinned, error) {
+func (m *StateMachine) Pin(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) (Pinned, error) {
 	return m.residency.pinDatabase(ctx, t, db)
 }
 
-// pinDatabase implements [Machine.Pin].
-func (r *Residency) pinDatabase(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) (Pinned, error) {
+// pinDatabase implements [StateMachine.Pin].
+func (r *GraphCache) pinDatabase(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID) (Pinned, error) {
 	if p, ok := r.pinResident(place{t, db}); ok {
 		return p, nil
 	}

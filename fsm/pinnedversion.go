@@ -5,7 +5,7 @@ import "github.com/hivellm/nexus/graph"
 // PinnedVersion identifies a database version that a reader holds in memory. Two values for the same version compare
 // equal.
 type PinnedVersion struct {
-	Machine *Machine
+	Machine *StateMachine
 	Place   Place
 	Graph   *graph.Graph
 }

@@ -12,7 +12,7 @@ import (
 // depend on it.
 
 // ResidentTenants returns the tenants in memory, sorted by number: the most recently used ones, at most MaxResident.
-func (r *Residency) ResidentTenants() []tenancy.ID {
+func (r *GraphCache) ResidentTenants() []tenancy.ID {
 	ids := make([]tenancy.ID, 0, command.MaxResident)
 	r.tenants.newestFirst(func(number uint64) bool {
 		ids = append(ids, tenancy.IDFromNumber(number))
@@ -23,11 +23,11 @@ func (r *Residency) ResidentTenants() []tenancy.ID {
 }
 
 // Wanted delivers the newest list of tenants that the leader has in memory. It holds one list, for one listener.
-func (r *Residency) Wanted() <-chan []tenancy.ID { return r.wanted }
+func (r *GraphCache) Wanted() <-chan []tenancy.ID { return r.wanted }
 
 // requestPreload hands the leader's list of in-memory tenants to the preloader, replacing a list that it has not received
 // yet. The caller holds apply, so there is no other sender.
-func (r *Residency) requestPreload(ids []tenancy.ID) {
+func (r *GraphCache) requestPreload(ids []tenancy.ID) {
 	if len(ids) == 0 {
 		return
 	}
@@ -41,7 +41,7 @@ func (r *Residency) requestPreload(ids []tenancy.ID) {
 // Warm loads those databases of these tenants that are not in memory, as far as they fit without evicting others. It
 // calls proceed before each load and stops if that returns an error. A database that cannot be loaded is skipped; its
 // next user gets the error.
-func (r *Residency) Warm(ids []tenancy.ID, proceed func() error) error {
+func (r *GraphCache) Warm(ids []tenancy.ID, proceed func() error) error {
 	for _, id := range ids {
 		t, ok := r.env.registry().tenant(id)
 		if !ok {

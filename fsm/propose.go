@@ -12,7 +12,7 @@ import (
 
 // Encode encodes a command for proposing; all proposals must use it. It ensures that every member can apply the
 // command, by checking the cluster's feature level and decoding the result again.
-func (m *Machine) Encode(c command.Command) ([]byte, error) {
+func (m *StateMachine) Encode(c command.Command) ([]byte, error) {
 	if !m.Raised() && !precedesRaise(c) {
 		return nil, ErrNotRaised
 	}
@@ -46,13 +46,13 @@ func precedesRaise(c command.Command) bool {
 }
 
 // Raised reports whether the cluster has reached command.MinServedLevel, as far as this node has applied the log.
-func (m *Machine) Raised() bool { return m.FeatureLevel() >= command.MinServedLevel }
+func (m *StateMachine) Raised() bool { return m.FeatureLevel() >= command.MinServedLevel }
 
 // WaitRaised blocks until Raised is true.
-func (m *Machine) WaitRaised(ctx context.Context) error { return m.progress.Wait(ctx, m.Raised) }
+func (m *StateMachine) WaitRaised(ctx context.Context) error { return m.progress.Wait(ctx, m.Raised) }
 
 // PackEntry packs commands into a log entry, with the leader's clocks. Entries before the raise have the format of the cluster's level.
-func (m *Machine) PackEntry(commands [][]byte, clocks command.Reading) []byte {
+func (m *StateMachine) PackEntry(commands [][]byte, clocks command.Reading) []byte {
 	if m.FeatureLevel() < command.LevelClusterTime {
 		return command.Pack(commands)
 	}
@@ -61,4 +61,4 @@ func (m *Machine) PackEntry(commands [][]byte, clocks command.Reading) []byte {
 
 // Features returns the features of the cluster's current feature level. The result does not follow the level when it rises, so
 // callers must keep neither the result nor a method value of it; scripts/test/lint checks that.
-func (m *Machine) Features() Features { return Features(m.FeatureLevel()) }
+func (m *StateMachine) Features() Features { return Features(m.FeatureLevel()) }

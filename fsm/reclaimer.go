@@ -14,7 +14,7 @@ import (
 // Reclaimer removes deleted data from this node's store, snapshot and images (docs/specs/reclaiming.md). It changes nothing
 // that is replicated, and its caller decides when. It is safe for concurrent use.
 type Reclaimer struct {
-	machine *Machine
+	machine *StateMachine
 	// live is the machine's store, for callers that must not wait for the machine's locks.
 	live     atomic.Pointer[store.Store]
 	measured atomic.Pointer[measurement]
@@ -33,7 +33,7 @@ type Deletions struct {
 }
 
 // Reclaimer returns the component that removes deleted data from the disk.
-func (m *Machine) Reclaimer() *Reclaimer { return m.reclaimer }
+func (m *StateMachine) Reclaimer() *Reclaimer { return m.reclaimer }
 
 // TakeDeletions returns the deletions since the last call. It includes every entry up to the applied index.
 func (r *Reclaimer) TakeDeletions() (taken Deletions) {

@@ -95,7 +95,7 @@ func (b *cellBatch) recreateLost(account *tenancy.Account) Result {
 		return Result{Err: err}
 	}
 	epoch := b.state.cells.LostAt(account.ID)
-	t, err := b.tenants.insert(account, &tenancy.Residence{Epoch: epoch, Move: epoch})
+	t, err := b.tenants.insert(account, &tenancy.Ownership{Epoch: epoch, Move: epoch})
 	if err != nil {
 		return Result{Err: err}
 	}

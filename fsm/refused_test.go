@@ -98,7 +98,7 @@ func TestHub_RowsThatCannotBeUsedChangeNothing(t *testing.T) {
 }
 
 // unchained is dump without the audit hash chain, which also records changes that had no effect.
-func unchained(t *testing.T, m *Machine) []byte {
+func unchained(t *testing.T, m *StateMachine) []byte {
 	t.Helper()
 	return slices.Concat(slices.DeleteFunc(bytes.SplitAfter(dump(t, m), []byte("\n")), func(line []byte) bool {
 		return bytes.HasPrefix(line, fmt.Appendf(nil, "system %c %x ", store.Cluster, auditSuffix))

@@ -35,7 +35,7 @@ type tenant struct {
 	// restores is nil unless the tenant has been restored in place.
 	restores *restores
 	// residence is nil unless the tenant was created in a cell, or has moved.
-	residence *tenancy.Residence
+	residence *tenancy.Ownership
 	// history is nil unless the tenant has arrived at LevelOneService.
 	history *history
 	// nextDatabase is the number of the tenant's next database. Numbers are never reused.

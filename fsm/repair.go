@@ -31,7 +31,7 @@ var errReplaced = errors.New("a snapshot replaced the store during the repair")
 
 // Stream makes a checkpoint and returns it as a snapshot stream (R23) for another node's Adopt. It contains at least
 // everything applied so far. The caller must close it.
-func (m *Machine) Stream() (io.ReadCloser, error) {
+func (m *StateMachine) Stream() (io.ReadCloser, error) {
 	return m.snapshots.Stream((&machineSnapshot{m, m.Applied()}).checkpoint)
 }
 
@@ -42,7 +42,7 @@ func (m *Machine) Stream() (io.ReadCloser, error) {
 // the old store or, once CURRENT has changed, with the new one, which is durable up to the applied index.
 //
 // If repaired is empty, the whole store was damaged and every database is recounted. An error leaves everything unchanged.
-func (m *Machine) Adopt(ctx context.Context, source io.Reader, repaired []Place, entries Entries) error {
+func (m *StateMachine) Adopt(ctx context.Context, source io.Reader, repaired []Place, entries Entries) error {
 	m.handles.RLock()
 	old := m.store
 	m.handles.RUnlock()
@@ -76,7 +76,7 @@ func (m *Machine) Adopt(ctx context.Context, source io.Reader, repaired []Place,
 
 // shadow returns a temporary machine for replaying this node's log into a replacement store. It keeps no database in
 // memory and has no watches. On a fatal error it panics with a *fatalError.
-func (m *Machine) shadow(fresh *store.Store, st *state) *Machine {
+func (m *StateMachine) shadow(fresh *store.Store, st *state) *StateMachine {
 	config := m.config
 	config.Fatal, config.MemoryBudgetBytes = nil, shadowBudgetBytes
 	shadow := newMachine(config)
@@ -108,7 +108,7 @@ func verifyDatabases(ctx context.Context, s *store.Store, st *state, places []Pl
 }
 
 // catchUp replays the log into the temporary machine until it is only a few entries behind the live one.
-func (m *Machine) catchUp(ctx context.Context, shadow *Machine, entries Entries) error {
+func (m *StateMachine) catchUp(ctx context.Context, shadow *StateMachine, entries Entries) error {
 	if err := m.WaitApplied(ctx, shadow.Applied()); err != nil {
 		return fmt.Errorf("wait until this node has applied index %d: %w", shadow.Applied(), err)
 	}
@@ -125,7 +125,7 @@ func (m *Machine) catchUp(ctx context.Context, shadow *Machine, entries Entries)
 }
 
 // replay applies this node's log up to an index.
-func (m *Machine) replay(ctx context.Context, to uint64, entries Entries) error {
+func (m *StateMachine) replay(ctx context.Context, to uint64, entries Entries) error {
 	for m.Applied() < to {
 		if err := context.Cause(ctx); err != nil {
 			return err
@@ -147,7 +147,7 @@ func (m *Machine) replay(ctx context.Context, to uint64, entries Entries) error 
 }
 
 // switchStore pauses Apply, replays the remaining entries into the temporary machine, and makes its store the live one.
-func (m *Machine) switchStore(old *store.Store, shadow *Machine, entries Entries) error {
+func (m *StateMachine) switchStore(old *store.Store, shadow *StateMachine, entries Entries) error {
 	if err := shadow.store.Flush(); err != nil { // flush now, so that little is left to flush while Apply is paused
 		return err
 	}

@@ -22,7 +22,7 @@ import (
 type pair struct {
 	*rig
 	fs     vfs.FS
-	sick   *Machine
+	sick   *StateMachine
 	tenant tenancy.ID
 	other  tenancy.ID
 }
@@ -152,7 +152,7 @@ func TestScrub_FindsDamageOfAColdDatabase(t *testing.T) {
 	}
 }
 
-func round(t *testing.T, m *Machine) {
+func round(t *testing.T, m *StateMachine) {
 	t.Helper()
 	for range 1000 {
 		done, err := m.Integrity().ScrubStep()

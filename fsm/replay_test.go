@@ -143,7 +143,7 @@ func newRapidRig(t *rapid.T) *rig {
 }
 
 // loadAll loads every database, which compares records with meta, and recomputes digest and bytes.
-func loadAll(t rapid.TB, m *Machine) {
+func loadAll(t rapid.TB, m *StateMachine) {
 	t.Helper()
 	_, list := m.Digests()
 	for _, d := range list {
@@ -189,7 +189,7 @@ func TestReplay_TenantsInterleavedAsEachAlone(t *testing.T) {
 			}
 			x, err := both.m.Meta(id, 0)
 			y, err2 := alone.m.Meta(id, 0)
-			x.Stamp, y.Stamp = graph.Stamp{}, graph.Stamp{}
+			x.Stamp, y.Stamp = graph.VersionID{}, graph.VersionID{}
 			if err != nil || err2 != nil || x != y {
 				t.Fatalf("tenant %s: %+v beside the other, %+v alone (%v, %v)", id, x, y, err, err2)
 			}

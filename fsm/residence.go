@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// A tenant's tenancy.Residence says whether this cell owns it, and where a move stands. moves.go changes it.
+// A tenant's tenancy.Ownership says whether this cell owns it, and where a move stands. moves.go changes it.
 
 func (t *tenant) phase() tenancy.Phase {
 	if t.residence == nil {
@@ -17,9 +17,9 @@ func (t *tenant) phase() tenancy.Phase {
 	return t.residence.Phase
 }
 
-func (t *tenant) residenceOrZero() tenancy.Residence {
+func (t *tenant) residenceOrZero() tenancy.Ownership {
 	if t.residence == nil {
-		return tenancy.Residence{}
+		return tenancy.Ownership{}
 	}
 	return *t.residence
 }
@@ -33,17 +33,17 @@ func (t *tenant) published(self tenancy.CellID) bool {
 }
 
 // Residence returns a tenant's state in this cell. known is false if the cell has never had the tenant.
-func (r *Registry) Residence(id tenancy.ID) (residence tenancy.Residence, known bool) {
+func (r *Registry) Residence(id tenancy.ID) (residence tenancy.Ownership, known bool) {
 	t, known := r.tenants.Get(id.Number())
 	if !known {
-		return tenancy.Residence{Phase: tenancy.PhaseGone}, false
+		return tenancy.Ownership{Phase: tenancy.PhaseGone}, false
 	}
 	return t.residenceOrZero(), true
 }
 
 // Residences yields the tenants that the cell has or had, deleted ones too, by number.
-func (r *Registry) Residences() iter.Seq2[tenancy.ID, tenancy.Residence] {
-	return func(yield func(tenancy.ID, tenancy.Residence) bool) {
+func (r *Registry) Residences() iter.Seq2[tenancy.ID, tenancy.Ownership] {
+	return func(yield func(tenancy.ID, tenancy.Ownership) bool) {
 		r.tenants.Scan(func(_ uint64, t *tenant) bool { return yield(t.account.ID, t.residenceOrZero()) })
 	}
 }
@@ -126,7 +126,7 @@ func (r *Registry) Publication(id tenancy.ID, logTimeMs int64) command.Publicati
 }
 
 // NextTenant returns a number above that of every tenant that the cluster has had or placed.
-func (m *Machine) NextTenant() uint64 { return m.published.Load().clock.nextTenant }
+func (m *StateMachine) NextTenant() uint64 { return m.published.Load().clock.nextTenant }
 
 // ownUsage returns what the cell reports of a tenant's usage: nothing while another cell owns it.
 func (t *tenant) ownUsage(usage tenancy.Usage) tenancy.Usage {
@@ -138,7 +138,7 @@ func (t *tenant) ownUsage(usage tenancy.Usage) tenancy.Usage {
 
 const residenceFields = 9
 
-func residenceCodec(r *tenancy.Residence) func(*fields.Codec) {
+func residenceCodec(r *tenancy.Ownership) func(*fields.Codec) {
 	return func(f *fields.Codec) {
 		command.Small(f, &r.Phase)
 		f.Uint(&r.Epoch)
@@ -153,7 +153,7 @@ func residenceCodec(r *tenancy.Residence) func(*fields.Codec) {
 }
 
 func (st *state) loadResidence(number uint64, raw []byte) error {
-	r := &tenancy.Residence{}
+	r := &tenancy.Ownership{}
 	if err := decodeSystemRecord(raw, residenceFields, residenceCodec(r)); err != nil {
 		return err
 	}

@@ -94,7 +94,7 @@ func TestResidency_ModelBesideApply(t *testing.T) {
 }
 
 // readPinned checks a version's consistency while it is pinned.
-func readPinned(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID, releasing *atomic.Int64) {
+func readPinned(t *testing.T, m *StateMachine, id tenancy.ID, db tenancy.DatabaseID, releasing *atomic.Int64) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	p, err := m.Pin(ctx, id, db)
@@ -121,7 +121,7 @@ func readPinned(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID, 
 }
 
 // checkAccounts recomputes the memory accounting under the apply lock.
-func checkAccounts(t *testing.T, m *Machine, releasing *atomic.Int64) {
+func checkAccounts(t *testing.T, m *StateMachine, releasing *atomic.Int64) {
 	t.Helper()
 	m.apply.Lock()
 	defer m.apply.Unlock()

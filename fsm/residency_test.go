@@ -16,7 +16,7 @@ import (
 )
 
 // openBudget opens the machine of a file system with a budget.
-func openBudget(t testing.TB, fs vfs.FS, budget uint64) *Machine {
+func openBudget(t testing.TB, fs vfs.FS, budget uint64) *StateMachine {
 	t.Helper()
 	m, err := openLoaded(Config{
 		Dir: "/node", MemoryBudgetBytes: budget, Store: store.Options{CacheBytes: 1 << 20, MemTableBytes: 1 << 20}.WithFS(fs),
@@ -46,7 +46,7 @@ func filled(t *testing.T, fs vfs.FS, tenants, nodes int) (r *rig, ids []tenancy.
 	return r, ids, g.MemoryBytes()
 }
 
-func reopened(t *testing.T, r *rig, fs vfs.FS, budget uint64) *Machine {
+func reopened(t *testing.T, r *rig, fs vfs.FS, budget uint64) *StateMachine {
 	t.Helper()
 	if err := r.m.Close(); err != nil {
 		t.Fatal(err)
@@ -55,7 +55,7 @@ func reopened(t *testing.T, r *rig, fs vfs.FS, budget uint64) *Machine {
 	return r.m
 }
 
-func pin(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID) Pinned {
+func pin(t *testing.T, m *StateMachine, id tenancy.ID, db tenancy.DatabaseID) Pinned {
 	t.Helper()
 	p, err := m.Pin(context.Background(), id, db)
 	if err != nil {
@@ -64,7 +64,7 @@ func pin(t *testing.T, m *Machine, id tenancy.ID, db tenancy.DatabaseID) Pinned 
 	return p
 }
 
-func residents(m *Machine, ids []tenancy.ID) (list []int) {
+func residents(m *StateMachine, ids []tenancy.ID) (list []int) {
 	for i, id := range ids {
 		if m.Residency().Resident(id, 0) {
 			list = append(list, i)

@@ -14,7 +14,7 @@ import (
 )
 
 // A restore in place fills new databases beside the live ones, and then changes which databases the names stand for. No
-// record moves. Lanes, locks, transactions and cached dry runs know a database by its number, so none of them can take
+// record moves. Write queues, locks, transactions and cached dry runs know a database by its number, so none of them can take
 // the new database for the old one.
 
 // Bounds of a tenant's sets. They are part of what Apply decides, and change only with a feature level.
@@ -47,7 +47,7 @@ type restoreBatch struct {
 	ledger      *ledgerBatch
 	clock       *clockBatch
 	idempotency *idempotencyBatch
-	residency   *Residency
+	residency   *GraphCache
 }
 
 func (b *restoreBatch) prepare(c *command.PrepareRestore) Result {
@@ -172,7 +172,7 @@ func (b *restoreBatch) swap(c *command.SwapRestore) Result {
 		return Result{Err: ErrTooManySets}
 	}
 	incoming, outgoing := t.membersOf(set), t.replacedBy(set)
-	verified := func(d *database, stamp graph.Stamp) bool { return d.current().meta.Stamp == stamp }
+	verified := func(d *database, stamp graph.VersionID) bool { return d.current().meta.Stamp == stamp }
 	if !set.Retained() && !slices.EqualFunc(incoming, c.Verified, verified) {
 		return Result{Err: ErrConflict}
 	}
@@ -251,7 +251,7 @@ func pausedByCopy(e graph.Expiry) graph.ExpiryPause {
 	return e.Pause
 }
 
-// swapSequenceGap is how far a swap advances the sequence in a database's stamp. A lane may have issued stamps beyond the
+// swapSequenceGap is how far a swap advances the sequence in a database's stamp. A write queue may have issued stamps beyond the
 // applied one, and none of those may become the base of a write.
 const swapSequenceGap = 1 << 32
 
@@ -262,7 +262,7 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.Ex
 	b.parts.abort(d)
 	now := d.current()
 	next := &version{meta: now.meta, index: b.entry}
-	next.meta.Stamp = graph.Stamp{Term: b.term, Sequence: now.meta.Stamp.Sequence + swapSequenceGap}
+	next.meta.Stamp = graph.VersionID{Term: b.term, Sequence: now.meta.Stamp.Sequence + swapSequenceGap}
 	next.meta.NextNode = max(now.meta.NextNode, replaced.NextNode)
 	next.meta.NextRelationship = max(now.meta.NextRelationship, replaced.NextRelationship)
 	next.meta.Expiry.Pause, next.meta.Expiry.Import = pause, 0

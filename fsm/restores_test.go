@@ -51,7 +51,7 @@ func (r *rig) swapIn(id tenancy.ID, set *DatabaseSet) *DatabaseSet {
 }
 
 // wantLive checks a tenant's live databases with their numbers of nodes, and that its usage is their sum.
-func wantLive(t *testing.T, m *Machine, id tenancy.ID, want string) {
+func wantLive(t *testing.T, m *StateMachine, id tenancy.ID, want string) {
 	t.Helper()
 	var got []string
 	var sum tenancy.Usage
@@ -177,7 +177,7 @@ func TestSwap_ReusesNoIDsAndAdvancesBookmarks(t *testing.T) {
 		if err != nil || index < swapped || g.Meta().NextNode != 3 || g.Meta().NextRelationship != 2 {
 			t.Fatalf("cold %t: version at %d (swap at %d) with %+v, error %v", cold, index, swapped, g.Meta(), err)
 		}
-		r.sequence = g.Stamp().Sequence // as a lane does
+		r.sequence = g.Stamp().Sequence // as a write queue does
 		r.must(r.write(id, set.Members[0].Number, create(2, 0)))
 		r.wantSameElsewhere(t, id, "[default:3]")
 	}
@@ -218,7 +218,7 @@ func TestRestore_AtThePlansLimits(t *testing.T) {
 }
 
 // storedDatabases returns the numbers of the databases that have records in a dump.
-func storedDatabases(t *testing.T, m *Machine, only tenancy.ID) (numbers []tenancy.DatabaseID) {
+func storedDatabases(t *testing.T, m *StateMachine, only tenancy.ID) (numbers []tenancy.DatabaseID) {
 	t.Helper()
 	d, err := m.Dump(only)
 	if err != nil {
@@ -299,7 +299,7 @@ func TestDump_OfATenantHasOnlyLiveDatabases(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer rebuilt.Close()
-	wantLive(t, rebuilt.Machine, id, "[default:5]")
+	wantLive(t, rebuilt.StateMachine, id, "[default:5]")
 }
 
 func TestResidency_ReplacedDatabasesLeaveMemory(t *testing.T) {

@@ -13,7 +13,7 @@ type Result struct {
 	// Index is the log index of the command's entry.
 	Index uint64
 	// Stamp identifies the database version that a GraphWrite produced. It is zero if the write was rejected.
-	Stamp graph.Stamp
+	Stamp graph.VersionID
 	// Stats and Rows are the encoded query statistics and result rows, copied from the GraphWrite command.
 	Stats, Rows []byte
 	// Usage is the tenant's storage usage after a GraphWrite.
@@ -33,7 +33,7 @@ type IdempotencyRecord struct {
 	// Index is the log index at which the write was applied or rejected. A replayed response uses it as its bookmark.
 	Index uint64
 	// Stamp identifies the database version that the write produced. It is zero if the write was rejected.
-	Stamp graph.Stamp
+	Stamp graph.VersionID
 	// ArrivedMs is that of the request's command.IdempotencyKey.
 	ArrivedMs int64
 	// Stats, Rows and Refusal are the encoded statistics, result rows and query error from the command. Rows is nil if

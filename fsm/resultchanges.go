@@ -19,7 +19,7 @@ type Changes struct {
 // ChangedTenant is one side of a tenant's change.
 type ChangedTenant struct {
 	Account   *tenancy.Account
-	Residence tenancy.Residence
+	Residence tenancy.Ownership
 	// Databases has the numbers of the live databases by name.
 	Databases map[string]tenancy.DatabaseID
 	// Restores says of each set of databases, by id, whether it is retained. Otherwise it is being prepared.

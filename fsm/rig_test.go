@@ -26,7 +26,7 @@ const (
 // rig is a machine together with its log. It plays the leader, and assigns terms, stamps and log time.
 type rig struct {
 	t        rapid.TB
-	m        *Machine
+	m        *StateMachine
 	log      []*hraft.Log
 	term     uint64
 	timeMs   int64
@@ -37,7 +37,7 @@ type rig struct {
 }
 
 // openLoaded opens and loads a machine. It returns an error where a node would exit.
-func openLoaded(config Config) (m *Machine, err error) {
+func openLoaded(config Config) (m *StateMachine, err error) {
 	if m, err = Open(config); err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func openLoaded(config Config) (m *Machine, err error) {
 	return m, nil
 }
 
-func openMachine(t rapid.TB, fs vfs.FS) *Machine {
+func openMachine(t rapid.TB, fs vfs.FS) *StateMachine {
 	t.Helper()
 	m, err := openLoaded(Config{Dir: "/node", Store: store.Options{CacheBytes: 1 << 20, MemTableBytes: 1 << 20}.WithFS(fs)})
 	if err != nil {
@@ -189,7 +189,7 @@ func (r *rig) write(t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) 
 func (r *rig) writeOn(base *graph.Graph, t tenancy.ID, db tenancy.DatabaseID, do func(*graph.Draft)) (*command.GraphWrite, *graph.Graph) {
 	r.t.Helper()
 	r.sequence++
-	d := graph.NewDraft(base, graph.Stamp{Term: r.term, Sequence: r.sequence}, graph.DraftLimits{MaxOperations: 50_000, MaxBytes: 4 << 20})
+	d := graph.NewDraft(base, graph.VersionID{Term: r.term, Sequence: r.sequence}, graph.DraftLimits{MaxOperations: 50_000, MaxBytes: 4 << 20})
 	do(d)
 	built := d.Graph()
 	c := &command.GraphWrite{Header: r.header(), Tenant: t, Database: db, Changes: d.Changes(), Stats: []byte("stats")}
@@ -219,20 +219,20 @@ func create(count int, seed int64) func(*graph.Draft) {
 }
 
 // Graph returns the applied version of a database, loading it where it is cold.
-func (m *Machine) Graph(t tenancy.ID, db tenancy.DatabaseID) (*graph.Graph, error) {
+func (m *StateMachine) Graph(t tenancy.ID, db tenancy.DatabaseID) (*graph.Graph, error) {
 	g, _, err := m.Version(t, db)
 	return g, err
 }
 
 // Version is Graph with the index of the entry that made it.
-func (m *Machine) Version(t tenancy.ID, db tenancy.DatabaseID) (*graph.Graph, uint64, error) {
+func (m *StateMachine) Version(t tenancy.ID, db tenancy.DatabaseID) (*graph.Graph, uint64, error) {
 	p, err := m.Pin(context.Background(), t, db)
 	defer p.Release()
 	return p.Graph, p.Index, err
 }
 
 // evictAll makes every tenant cold that is not pinned.
-func evictAll(m *Machine) {
+func evictAll(m *StateMachine) {
 	m.apply.Lock()
 	defer m.apply.Unlock()
 	for _, t := range m.state.tenants.Values() {
@@ -243,7 +243,7 @@ func evictAll(m *Machine) {
 }
 
 // dump returns all bytes in a machine's store, except for the applied index.
-func dump(t rapid.TB, m *Machine) []byte {
+func dump(t rapid.TB, m *StateMachine) []byte {
 	t.Helper()
 	var out bytes.Buffer
 	note := func(name string) func(suffix, value []byte) error {
@@ -269,7 +269,7 @@ func dump(t rapid.TB, m *Machine) []byte {
 }
 
 // same fails when two machines do not hold the same bytes and figures.
-func same(t rapid.TB, a, b *Machine) {
+func same(t rapid.TB, a, b *StateMachine) {
 	t.Helper()
 	if x, y := dump(t, a), dump(t, b); !bytes.Equal(x, y) {
 		t.Fatalf("the stores differ:\n%s", firstDifference(x, y))

@@ -38,7 +38,7 @@ type siblingSizes struct {
 }
 
 // siblings returns the other databases that must fit into memory together with d.
-func (r *Residency) siblings(d *database) iter.Seq[*database] {
+func (r *GraphCache) siblings(d *database) iter.Seq[*database] {
 	return func(yield func(*database) bool) {
 		t, ok := r.env.registry().tenant(d.place.tenant)
 		if !ok {
@@ -52,7 +52,7 @@ func (r *Residency) siblings(d *database) iter.Seq[*database] {
 	}
 }
 
-func (r *Residency) siblingSizes(d *database) (sum siblingSizes) {
+func (r *GraphCache) siblingSizes(d *database) (sum siblingSizes) {
 	for one := range r.siblings(d) {
 		v := one.published.Load()
 		sum.all, sum.stored = sum.all+v.memoryBytes, sum.stored+v.meta.Bytes
@@ -68,7 +68,7 @@ func (r *Residency) siblingSizes(d *database) (sum siblingSizes) {
 }
 
 // allowance returns the memory that the quota of a database's tenant allows it and its siblings.
-func (r *Residency) allowance(d *database) uint64 {
+func (r *GraphCache) allowance(d *database) uint64 {
 	t, ok := r.env.registry().tenant(d.place.tenant)
 	if !ok {
 		return tenancy.MaxLimit
@@ -77,9 +77,9 @@ func (r *Residency) allowance(d *database) uint64 {
 }
 
 // left returns what remains of the budget beside some bytes.
-func (r *Residency) left(beside uint64) uint64 { return r.budgetBytes - min(r.budgetBytes, beside) }
+func (r *GraphCache) left(beside uint64) uint64 { return r.budgetBytes - min(r.budgetBytes, beside) }
 
-func (r *Residency) loadLimit(d *database) graph.ImageLimit {
+func (r *GraphCache) loadLimit(d *database) graph.ImageLimit {
 	others := r.siblingSizes(d)
 	limit := graph.ImageLimit{Bytes: r.left(others.required), WithSearches: r.left(others.all)}
 	if room := d.loading.room; room > 0 {
@@ -94,7 +94,7 @@ const spareRounds = 3
 // measure returns the sizes of the siblings of a pinned database that is to take own bytes. While the sum is above most, it replaces
 // estimates by loading cold siblings. One may find its room reserved by the load of another, so it gets a new try after that. The
 // caller does not hold apply.
-func (r *Residency) measure(d *database, own, most uint64) siblingSizes {
+func (r *GraphCache) measure(d *database, own, most uint64) siblingSizes {
 	others := r.siblingSizes(d)
 	for failed := 0; failed < spareRounds && others.cold > 0 && own <= most && own+others.all > most; {
 		for one := range r.siblings(d) {
@@ -120,7 +120,7 @@ const estimateError = 8
 
 // measureSoon starts to load the cold siblings of a growing database if their estimates may be wrong by more than the room that is
 // left. The write does not wait: what is written meanwhile comes out of the share that growthShare holds back.
-func (r *Residency) measureSoon(d *database, left uint64) {
+func (r *GraphCache) measureSoon(d *database, left uint64) {
 	doubt := uint64(0)
 	for one := range r.siblings(d) {
 		doubt += (estimateError - 1) * one.unmeasuredBytes()
@@ -150,10 +150,10 @@ func (d *database) noteMeasured(meta graph.Meta) {
 	d.measuredEstimate.Store(graph.EstimateMemory(meta))
 }
 
-// maxBuildWait bounds how long a write, and so its lane, waits to learn the size of search indexes.
+// maxBuildWait bounds how long a write, and so its write queue, waits to learn the size of search indexes.
 const maxBuildWait = 5 * time.Second
 
-// AwaitRoom is Residency.CheckRoom for a tenant whose search indexes may still be built after a load. It returns graph.ErrBuilding if
+// AwaitRoom is GraphCache.CheckRoom for a tenant whose search indexes may still be built after a load. It returns graph.ErrBuilding if
 // only their sizes can tell, and are not known soon.
 func (x *Indexer) AwaitRoom(ctx context.Context, at Place, base, built *graph.Graph) error {
 	r := x.residency
@@ -185,7 +185,7 @@ func (x *Indexer) AwaitRoom(ctx context.Context, at Place, base, built *graph.Gr
 
 // checkRefused returns a *TooBigError for a database that was too large at its last load, and still is. If only the search indexes of
 // siblings are in its way, it tries to evict them first. The caller holds apply, between batches.
-func (r *Residency) checkRefused(d *database) error {
+func (r *GraphCache) checkRefused(d *database) error {
 	others := r.siblingSizes(d)
 	if d.published.Load().meta.Bytes < d.refusedAt.Bytes || d.refusedBytes <= r.left(others.resident) {
 		return nil
@@ -201,7 +201,7 @@ func (r *Residency) checkRefused(d *database) error {
 
 // refuseLoad remembers the size of a database that is too large, so that it is not loaded again before it has shrunk.
 // The caller holds apply.
-func (r *Residency) refuseLoad(d *database, found uint64) error {
+func (r *GraphCache) refuseLoad(d *database, found uint64) error {
 	v := d.published.Load().cold()
 	v.memoryBytes = max(v.memoryBytes, found)
 	d.refusedAt, d.refusedBytes = v.meta, found
@@ -209,6 +209,6 @@ func (r *Residency) refuseLoad(d *database, found uint64) error {
 	return r.tooBig(d, found)
 }
 
-func (r *Residency) tooBig(d *database, found uint64) error {
+func (r *GraphCache) tooBig(d *database, found uint64) error {
 	return &TooBigError{SizeBytes: found + r.siblingSizes(d).resident, BudgetBytes: r.budgetBytes}
 }

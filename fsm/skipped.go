@@ -72,7 +72,7 @@ func (c *Config) skips(index uint64) bool { return slices.Contains(c.SkipEntries
 
 // Unreadable returns how many commands this machine has skipped, and the last ones, oldest first. It is the same on
 // every node that has applied the same entries. The slice must not be changed.
-func (m *Machine) Unreadable() (count uint64, last []Unreadable) {
+func (m *StateMachine) Unreadable() (count uint64, last []Unreadable) {
 	passed := m.published.Load().passed
 	return passed.count, passed.last
 }

@@ -46,7 +46,7 @@ func TestApply_AMalformedCommandIsPassedOver(t *testing.T) {
 		t.Errorf("%d databases", n)
 	}
 	want := []Unreadable{{Index: at, Position: 1, Kind: 7}, {Index: at + 1, Whole: true}}
-	shown := func(when string, m *Machine) {
+	shown := func(when string, m *StateMachine) {
 		if count, last := m.Unreadable(); count != 2 || !slices.Equal(last, want) {
 			t.Errorf("%s: %d were passed over: %+v", when, count, last)
 		}

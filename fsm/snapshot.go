@@ -20,12 +20,12 @@ const (
 
 // machineSnapshot is a snapshot that Raft has started. It must contain at least index.
 type machineSnapshot struct {
-	machine *Machine
+	machine *StateMachine
 	index   uint64
 }
 
 // Snapshot implements hraft.FSM. It only records the index (R23).
-func (m *Machine) Snapshot() (hraft.FSMSnapshot, error) {
+func (m *StateMachine) Snapshot() (hraft.FSMSnapshot, error) {
 	return &machineSnapshot{m, m.Applied()}, nil
 }
 
@@ -54,7 +54,7 @@ func (s *machineSnapshot) checkpoint(dir string) (snapshot.Header, error) {
 }
 
 // checkpointBy makes a checkpoint of the live store with one of its methods.
-func (m *Machine) checkpointBy(method func(*store.Store, string) (index, term uint64, err error), dir string) (snapshot.Header, error) {
+func (m *StateMachine) checkpointBy(method func(*store.Store, string) (index, term uint64, err error), dir string) (snapshot.Header, error) {
 	m.handles.RLock()
 	defer m.handles.RUnlock()
 	if m.store == nil {
@@ -72,7 +72,7 @@ func (m *Machine) checkpointBy(method func(*store.Store, string) (index, term ui
 
 // snapshotDamaged handles a snapshot that cannot be used. If the store shares the damaged table, it must be replaced
 // first, or the next snapshot would be damaged too.
-func (m *Machine) snapshotDamaged(file string) {
+func (m *StateMachine) snapshotDamaged(file string) {
 	m.config.Logger.Error("this node's snapshot is damaged: making another one", "file", file)
 	m.handles.RLock()
 	defer m.handles.RUnlock()
@@ -86,7 +86,7 @@ func (m *Machine) snapshotDamaged(file string) {
 }
 
 // SnapshotDamaged reports, once, that Raft's newest snapshot must be replaced.
-func (m *Machine) SnapshotDamaged() bool { return m.stale.Swap(false) }
+func (m *StateMachine) SnapshotDamaged() bool { return m.stale.Swap(false) }
 
 // Release implements hraft.FSMSnapshot.
 func (*machineSnapshot) Release() {}
@@ -94,7 +94,7 @@ func (*machineSnapshot) Release() {}
 // Restore implements hraft.FSM. The snapshot is unpacked next to the live store, verified, synced and opened before the
 // CURRENT file is switched to it (R23, R25). In-memory versions, watches and cached dry runs are discarded with the old
 // store.
-func (m *Machine) Restore(source io.ReadCloser) error {
+func (m *StateMachine) Restore(source io.ReadCloser) error {
 	m.restoring.Lock()
 	defer m.restoring.Unlock()
 	dir, err := m.live.Next()
@@ -117,7 +117,7 @@ func (m *Machine) Restore(source io.ReadCloser) error {
 }
 
 // build unpacks a snapshot stream into dir, opens it as a store, and loads and checks its state.
-func (m *Machine) build(source io.Reader, dir string) (*store.Store, *state, error) {
+func (m *StateMachine) build(source io.Reader, dir string) (*store.Store, *state, error) {
 	header, err := m.snapshots.Unpack(source, dir)
 	if err != nil {
 		return nil, nil, err
@@ -133,7 +133,7 @@ func (m *Machine) build(source io.Reader, dir string) (*store.Store, *state, err
 	return fresh, st, nil
 }
 
-func (m *Machine) checkRestored(fresh *store.Store, header snapshot.Header) (*state, error) {
+func (m *StateMachine) checkRestored(fresh *store.Store, header snapshot.Header) (*state, error) {
 	if applied, term := fresh.Applied(); applied != header.Applied || term != header.AppliedTerm {
 		return nil, fmt.Errorf("the snapshot's store is at index %d, term %d, but its header says index %d, term %d", applied, term, header.Applied, header.AppliedTerm)
 	}
@@ -151,7 +151,7 @@ func (m *Machine) checkRestored(fresh *store.Store, header snapshot.Header) (*st
 }
 
 // checkCluster returns an error if the id is that of another cluster.
-func (m *Machine) checkCluster(id string) error {
+func (m *StateMachine) checkCluster(id string) error {
 	for _, own := range []string{m.config.ClusterID, m.ClusterID()} {
 		if id != "" && own != "" && id != own {
 			return fmt.Errorf("the snapshot is of cluster %s, this node belongs to cluster %s: "+
@@ -163,14 +163,14 @@ func (m *Machine) checkCluster(id string) error {
 
 // swap installs a store that contains entries this machine has not applied, and ends all watches because their outcomes
 // are unknown. It must not fail, because CURRENT already points at the new store. The caller holds handles and apply.
-func (m *Machine) swap(fresh *store.Store, st *state) {
+func (m *StateMachine) swap(fresh *store.Store, st *state) {
 	m.watches.EndAll(OutcomeSnapshot, st.clock.term)
 	m.replaceStore(fresh, st)
 }
 
 // replaceStore installs a new store, discards all state derived from the old one, and deletes the old one. Watches stay
 // active. The caller holds handles and apply.
-func (m *Machine) replaceStore(fresh *store.Store, st *state) {
+func (m *StateMachine) replaceStore(fresh *store.Store, st *state) {
 	old := m.store
 	if err := m.integrity.scrub.end(); err != nil {
 		m.config.Logger.Warn("could not close the scrub's view of the store", "error", err.Error())
@@ -196,7 +196,7 @@ func (m *Machine) replaceStore(fresh *store.Store, st *state) {
 // BeforeStart makes the store and the snapshots agree before Raft starts (R24). The indexes are those of Raft's own
 // log. It repairs a crash between receiving a snapshot and Restore. Any other mismatch is an error that says what to
 // do.
-func (m *Machine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots hraft.SnapshotStore) error {
+func (m *StateMachine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots hraft.SnapshotStore) error {
 	header, newest, err := newestHeader(snapshots)
 	if err != nil {
 		return fmt.Errorf("read the newest snapshot: %w", err)
@@ -235,7 +235,7 @@ func (m *Machine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots hraf
 
 // startWithoutSnapshot handles a store that is behind a snapshot which is itself corrupt. If the cluster has other nodes, the
 // machine starts in the unreadable state and waits for a repair; otherwise it returns an error.
-func (m *Machine) startWithoutSnapshot(newest *hraft.SnapshotMeta, header snapshot.Header, why error) error {
+func (m *StateMachine) startWithoutSnapshot(newest *hraft.SnapshotMeta, header snapshot.Header, why error) error {
 	if len(newest.Configuration.Servers) < 2 {
 		return unrepairable(why)
 	}
@@ -259,7 +259,7 @@ func newestHeader(snapshots hraft.SnapshotStore) (snapshot.Header, *hraft.Snapsh
 	return header, list[0], errors.Join(err, source.Close())
 }
 
-func (m *Machine) restoreFrom(snapshots hraft.SnapshotStore, id string) error {
+func (m *StateMachine) restoreFrom(snapshots hraft.SnapshotStore, id string) error {
 	_, source, err := snapshots.Open(id)
 	if err != nil {
 		return fmt.Errorf("open snapshot %s: %w", id, err)

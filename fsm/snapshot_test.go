@@ -17,7 +17,7 @@ import (
 )
 
 // take makes a snapshot as Raft does.
-func take(t rapid.TB, m *Machine) *hraft.SnapshotMeta {
+func take(t rapid.TB, m *StateMachine) *hraft.SnapshotMeta {
 	t.Helper()
 	begun, err := m.Snapshot()
 	if err != nil {
@@ -40,7 +40,7 @@ func take(t rapid.TB, m *Machine) *hraft.SnapshotMeta {
 }
 
 // snapshotBytes reads the newest snapshot whole.
-func snapshotBytes(t rapid.TB, m *Machine) (*hraft.SnapshotMeta, []byte) {
+func snapshotBytes(t rapid.TB, m *StateMachine) (*hraft.SnapshotMeta, []byte) {
 	t.Helper()
 	list, err := m.Snapshots().List()
 	if err != nil || len(list) == 0 {
@@ -61,7 +61,7 @@ func snapshotBytes(t rapid.TB, m *Machine) (*hraft.SnapshotMeta, []byte) {
 }
 
 // receive puts a stream into another machine's snapshots, as an install does before Restore.
-func receive(t rapid.TB, m *Machine, meta *hraft.SnapshotMeta, raw []byte) string {
+func receive(t rapid.TB, m *StateMachine, meta *hraft.SnapshotMeta, raw []byte) string {
 	t.Helper()
 	sink, err := m.Snapshots().Create(1, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, nil)
 	if err != nil {
@@ -77,7 +77,7 @@ func receive(t rapid.TB, m *Machine, meta *hraft.SnapshotMeta, raw []byte) strin
 }
 
 // transfer installs one machine's state in another.
-func transfer(t rapid.TB, from, to *Machine) {
+func transfer(t rapid.TB, from, to *StateMachine) {
 	t.Helper()
 	take(t, from)
 	meta, raw := snapshotBytes(t, from)

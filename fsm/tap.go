@@ -23,7 +23,7 @@ var ErrTapOverflow = apierror.Sentinel(apierror.Conflict, "the tenant's changes 
 // Tap collects the changes of one tenant as this node applies them, for the source of a move. It has no effect on Apply. It is
 // safe for concurrent use.
 type Tap struct {
-	machine *Machine
+	machine *StateMachine
 	tenant  tenancy.ID
 	// parts has the writes in parts that are under way. It is guarded by the apply lock.
 	parts map[tenancy.DatabaseID][]graph.Changes
@@ -49,7 +49,7 @@ type TappedWrite struct {
 }
 
 // Tap begins to collect a tenant's changes, in place of an earlier tap. The caller must close it.
-func (m *Machine) Tap(id tenancy.ID) *Tap {
+func (m *StateMachine) Tap(id tenancy.ID) *Tap {
 	t := &Tap{machine: m, tenant: id, parts: map[tenancy.DatabaseID][]graph.Changes{}}
 	m.apply.Lock()
 	defer m.apply.Unlock()

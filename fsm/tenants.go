@@ -103,7 +103,7 @@ func (b *tenantBatch) userTaken(userID string) bool {
 // add creates a tenant with its default database. The account gets its creation time here, and the next number
 // unless it has one. In a cell the number is the one that the home has given out.
 func (b *tenantBatch) add(account *tenancy.Account) (_ *tenancy.Account, err error) {
-	var residence *tenancy.Residence
+	var residence *tenancy.Ownership
 	if b.state.cells.Member() {
 		if residence, err = b.cells.takeReservation(account); err != nil {
 			return nil, err
@@ -125,7 +125,7 @@ func (b *tenantBatch) add(account *tenancy.Account) (_ *tenancy.Account, err err
 }
 
 // insert creates a tenant without databases, and replaces the tombstone if the tenant was in this cell before.
-func (b *tenantBatch) insert(account *tenancy.Account, residence *tenancy.Residence) (*tenant, error) {
+func (b *tenantBatch) insert(account *tenancy.Account, residence *tenancy.Ownership) (*tenant, error) {
 	number, t := account.ID.Number(), newTenant(account)
 	if old, known := b.state.tenants.Get(number); known {
 		if old.importing() {

@@ -28,7 +28,7 @@ type Time struct {
 }
 
 // Time returns the cluster's time.
-func (m *Machine) Time() Time {
+func (m *StateMachine) Time() Time {
 	p := m.published.Load()
 	t, logTime := &p.clock.time, p.clock.logTimeMs
 	if !t.Begun() {

@@ -16,14 +16,14 @@ type unloading struct {
 }
 
 // unloadLater schedules a retained database to leave memory. The caller holds apply.
-func (r *Residency) unloadLater(d *database) {
+func (r *GraphCache) unloadLater(d *database) {
 	if !slices.ContainsFunc(r.unloading, func(u unloading) bool { return u.database == d }) {
 		r.unloading = append(r.unloading, unloading{database: d})
 	}
 }
 
 // unloadDue removes from memory the retained databases whose time has come. The caller holds apply, between batches.
-func (r *Residency) unloadDue(nowMs int64) {
+func (r *GraphCache) unloadDue(nowMs int64) {
 	for i := range r.unloading {
 		if u := &r.unloading[i]; u.dueMs == 0 {
 			u.dueMs = nowMs + unloadAfterMs
@@ -34,7 +34,7 @@ func (r *Residency) unloadDue(nowMs int64) {
 
 // unloadRetained removes from memory the retained databases that are due at an elapsed time. Readers that hold a version keep
 // it. The caller holds apply, between batches.
-func (r *Residency) unloadRetained(nowMs int64) {
+func (r *GraphCache) unloadRetained(nowMs int64) {
 	r.unloading = slices.DeleteFunc(r.unloading, func(u unloading) bool {
 		if u.dueMs > nowMs {
 			return false

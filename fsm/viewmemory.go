@@ -10,10 +10,10 @@ type viewAccount struct {
 }
 
 // ViewMemory accounts for the views of data roles in a machine's memory budget.
-type ViewMemory struct{ residency *Residency }
+type ViewMemory struct{ residency *GraphCache }
 
 // Views returns the account of the views.
-func (r *Residency) Views() ViewMemory { return ViewMemory{r} }
+func (r *GraphCache) Views() ViewMemory { return ViewMemory{r} }
 
 // EvictBy sets the function that evicts one view, and reports whether there was one. It is called before any database is
 // evicted, under the lock of Apply. So its owner must not hold a lock that it needs while calling Reserve or Pinned.Release.

@@ -4,4 +4,4 @@ package fsm
 type eventSink interface{ Notify([]watchEvent) }
 
 // Watches returns the table of requests that wait for their commands.
-func (m *Machine) Watches() *Watches { return m.watches }
+func (m *StateMachine) Watches() *Watches { return m.watches }

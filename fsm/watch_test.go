@@ -41,13 +41,13 @@ func TestWatch_ConflictEndsTheLanesWatchOnly(t *testing.T) {
 	r := newRig(t)
 	id := r.tenant("acme")
 	write := r.write(id, 0, create(1, 0))
-	lane, forwarder := r.m.Watches().Add(write.Request, 1), r.m.Watches().AddForwarded(write.Request, 1)
+	writeQueue, forwarder := r.m.Watches().Add(write.Request, 1), r.m.Watches().AddForwarded(write.Request, 1)
 	wrong := *write
 	wrong.Term = 99
 	entries := []*hraft.Log{r.entry(&wrong), r.entry(write)}
 	r.m.ApplyBatch(entries)
-	if !errors.Is(lane.Outcome().Result.Err, ErrConflict) {
-		t.Fatalf("the lane's watch ended with %+v", lane.Outcome())
+	if !errors.Is(writeQueue.Outcome().Result.Err, ErrConflict) {
+		t.Fatalf("the lane's watch ended with %+v", writeQueue.Outcome())
 	}
 	if !ended(forwarder) || forwarder.Outcome().Result.Err != nil {
 		t.Fatalf("the forwarder's watch: %v, %+v", ended(forwarder), forwarder.Outcome())

@@ -202,10 +202,10 @@ func TestFork_KeepsTheLastStatusOfALaterImport(t *testing.T) {
 
 func TestFork_KeepsWhatAPublishedHubHasWithdrawn(t *testing.T) {
 	r := newRig(t)
-	copyOf := func(id string, functions tenancy.FunctionSet) hivehub.ValidatedKey {
+	copyOf := func(id string, functions tenancy.PermissionSet) hivehub.ValidatedKey {
 		return hivehub.ValidatedKey{ID: id, UserID: "ann", Functions: functions, ValidatedAtMs: testTimeMs}
 	}
-	all, none := tenancy.EveryFunction(), (&hivehub.AccessKey{}).Functions()
+	all, none := tenancy.EveryPermission(), (&hivehub.AccessKey{}).Functions()
 	record := keyRow(1, "ann")
 	r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("ann", 1, tenancy.StatusActive)}, Keys: []hivehub.KeyRow{record}})
 	r.poll(hivehub.Poll{Users: []hivehub.UserRow{userRow("bob", 1, tenancy.StatusActive)}, Keys: []hivehub.ValidatedKey{copyOf("hub:ended", all), copyOf("hub:narrowed", all)}})

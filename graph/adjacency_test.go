@@ -15,7 +15,7 @@ func TestSupernode_MatchesItsModel(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 8))
 	p := &program{choose: random.IntN, model: newModel()}
 	version := graph.Empty()
-	draft := graph.NewDraft(version, graph.Stamp{Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})
+	draft := graph.NewDraft(version, graph.VersionID{Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})
 	for range 40 {
 		if err := p.createNode(draft); err != nil {
 			t.Fatal(err)
@@ -61,7 +61,7 @@ func TestBursts_MatchTheirModel(t *testing.T) {
 	for seed, blockIDs := range size.Long([]int{1, 5000}, []int{1, 3, 10, 30, 100, 5000}) {
 		random := rand.New(rand.NewPCG(uint64(seed), 9))
 		p := &program{choose: random.IntN, model: newModel()}
-		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})
+		draft := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})
 		for range nodes {
 			if err := p.createNode(draft); err != nil {
 				t.Fatal(err)
@@ -69,7 +69,7 @@ func TestBursts_MatchTheirModel(t *testing.T) {
 		}
 		version, text := draft.Graph(), p.model.text()
 		for round, block := range random.Perm(rounds) {
-			draft = graph.NewDraft(version, graph.Stamp{Sequence: uint64(round) + 2}, graph.DraftLimits{MaxBytes: 64 << 20})
+			draft = graph.NewDraft(version, graph.VersionID{Sequence: uint64(round) + 2}, graph.DraftLimits{MaxBytes: 64 << 20})
 			for range len(p.model.relationships) / 3 {
 				id, _ := p.relationship()
 				if err := draft.DeleteRelationship(id); err != nil {
@@ -148,7 +148,7 @@ func checkTypes(t *testing.T, g *graph.Graph, m *model) {
 
 // TestExpand_AllocatesNothing covers small and large nodes, and scans.
 func TestExpand_AllocatesNothing(t *testing.T) {
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{})
 	for i := range 300 {
 		id, err := draft.CreateNode([]string{"A"}, properties("i", i))
 		if err != nil {
@@ -197,7 +197,7 @@ func TestExpand_AllocatesNothing(t *testing.T) {
 // TestSupernode_StaysCheap compares adding the tenth and the hundred-thousandth relationship of a node, each in its own
 // transaction. The allocated memory may differ only by a small factor.
 func TestSupernode_StaysCheap(t *testing.T) {
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 20, MaxBytes: 1 << 30})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 20, MaxBytes: 1 << 30})
 	for range 2 {
 		if _, err := draft.CreateNode(nil, nil); err != nil {
 			t.Fatal(err)
@@ -213,7 +213,7 @@ func TestSupernode_StaysCheap(t *testing.T) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		for i := range uint64(runs) {
-			add(graph.NewDraft(g, graph.Stamp{Sequence: i}, graph.DraftLimits{}))
+			add(graph.NewDraft(g, graph.VersionID{Sequence: i}, graph.DraftLimits{}))
 		}
 		runtime.ReadMemStats(&after)
 		return (after.TotalAlloc - before.TotalAlloc) / runs

@@ -10,7 +10,7 @@ import (
 // foldingDraft returns a draft with a full-text index in which only the legacy analyser finds "the".
 func foldingDraft(t *testing.T, version int64) *graph.Draft {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	x, err := d.CreateIndexOfVersion(version, graph.IndexDefinition{
 		Name: "f", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
 		Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String("standard-folding")}),
@@ -29,7 +29,7 @@ func copyOf(t *testing.T, source *graph.Graph) (*graph.Graph, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 2, Sequence: 1}, graph.DraftLimits{})
 	err = d.Replay(changes)
 	return d.Graph(), err
 }
@@ -65,7 +65,7 @@ func TestFulltextIndex_KeepsItsAnalyzerVersion(t *testing.T) {
 
 func TestFulltextIndex_HasTheDutchStemsOfItsVersion(t *testing.T) {
 	for wantHits, version := range []int64{3, 4} {
-		d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		if _, err := d.CreateIndexOfVersion(version, graph.IndexDefinition{
 			Name: "f", Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"t"},
 			Settings: value.NewMap([]string{"fulltext.analyzer"}, []value.Value{value.String("dutch")}),

@@ -13,7 +13,7 @@ type Input struct {
 	Reader  Reader // the stored records; required if Graph is nil
 	Meta    Meta   // the content of the database's meta record
 	Graph   *Graph // the version with Meta's stamp; nil if the database is not in memory
-	Built   *Graph // the version that a lane has already built from these changes, or nil
+	Built   *Graph // the version that a write queue has already built from these changes, or nil
 	Changes Changes
 	// Cold is that of the database's last Output, or nil. It saves reading the names and the schema again.
 	Cold *ColdSchema

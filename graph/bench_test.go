@@ -21,7 +21,7 @@ func person(i int) *value.Map {
 // social creates nodes people that know each other, with degree relationships for each.
 func social(tb testing.TB, nodes, degree int) *graph.Graph {
 	tb.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	if _, err := d.CreateIndex(graph.IndexDefinition{Name: "id", LabelsOrTypes: []string{"Person"}, Properties: []string{"id"}}); err != nil {
 		tb.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func BenchmarkCreateNode(b *testing.B) {
 			b.ReportAllocs()
 			b.ResetTimer()
 			for made := 0; made < b.N; {
-				d := graph.NewDraft(g, graph.Stamp{Sequence: 2}, wide)
+				d := graph.NewDraft(g, graph.VersionID{Sequence: 2}, wide)
 				for range size {
 					if _, err := d.CreateNode(label, p); err != nil {
 						b.Fatal(err)
@@ -71,7 +71,7 @@ func BenchmarkCreateRelationship(b *testing.B) {
 			b.ReportAllocs()
 			b.ResetTimer()
 			for made := 0; made < b.N; {
-				d := graph.NewDraft(g, graph.Stamp{Sequence: 2}, wide)
+				d := graph.NewDraft(g, graph.VersionID{Sequence: 2}, wide)
 				for range size {
 					if _, err := d.CreateRelationship("KNOWS", graph.NodeID(random.IntN(10_000)), graph.NodeID(random.IntN(10_000)), nil); err != nil {
 						b.Fatal(err)
@@ -88,7 +88,7 @@ func BenchmarkCreateRelationship(b *testing.B) {
 func BenchmarkSupernode(b *testing.B) {
 	for _, size := range []int{10, 1000, 1_000_000} {
 		b.Run(fmt.Sprint("after_", size), func(b *testing.B) {
-			d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+			d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 			for range 1000 {
 				if _, err := d.CreateNode(nil, nil); err != nil {
 					b.Fatal(err)
@@ -103,7 +103,7 @@ func BenchmarkSupernode(b *testing.B) {
 			b.ReportAllocs()
 			b.ResetTimer()
 			for i := range b.N {
-				d := graph.NewDraft(g, graph.Stamp{Sequence: 2}, wide)
+				d := graph.NewDraft(g, graph.VersionID{Sequence: 2}, wide)
 				if _, err := d.CreateRelationship("R", 0, graph.NodeID(500+i%500), nil); err != nil { // only one end is a supernode
 					b.Fatal(err)
 				}
@@ -117,7 +117,7 @@ func BenchmarkApply(b *testing.B) {
 	for _, size := range []int{1, 1000, 50_000} {
 		b.Run(fmt.Sprint(size, "_nodes"), func(b *testing.B) {
 			g := social(b, 10_000, 0)
-			d := graph.NewDraft(g, graph.Stamp{Sequence: 2}, wide)
+			d := graph.NewDraft(g, graph.VersionID{Sequence: 2}, wide)
 			for i := range size {
 				if _, err := d.CreateNode([]string{"Person"}, person(i)); err != nil {
 					b.Fatal(err)
@@ -222,7 +222,7 @@ func BenchmarkLoad(b *testing.B) {
 	g := graph.Empty()
 	random := rand.New(rand.NewPCG(1, 1))
 	for i := range 6 {
-		d := graph.NewDraft(g, graph.Stamp{Sequence: uint64(i) + 1}, wide)
+		d := graph.NewDraft(g, graph.VersionID{Sequence: uint64(i) + 1}, wide)
 		for j := range 20_000 {
 			var err error
 			if i == 0 {

@@ -29,7 +29,7 @@ func newCapturing(t *testing.T, mode graph.CaptureMode) *capturing {
 // write returns the bytes of the write's events.
 func (c *capturing) write(change func(*graph.Draft) error) uint64 {
 	before := c.g.Meta()
-	d := graph.NewDraft(c.g, graph.Stamp{Term: 1, Sequence: before.Stamp.Sequence + 1}, graph.DraftLimits{})
+	d := graph.NewDraft(c.g, graph.VersionID{Term: 1, Sequence: before.Stamp.Sequence + 1}, graph.DraftLimits{})
 	err := errors.Join(change(d), graph.CaptureChanges(d, func() (graph.EventOrigin, uint64) {
 		return graph.EventOrigin{StartMs: 1000, CommitMs: 2000, User: "key", Server: "n1", Connection: "bolt", Metadata: properties("app", "shop")}, 1 << 20
 	}))

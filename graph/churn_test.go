@@ -40,7 +40,7 @@ func sure[T any](result T, err error) T {
 }
 
 func newAgeing(shape itemShape, items int) *ageing {
-	a := &ageing{itemShape: shape, draft: graph.NewDraft(graph.Empty(), graph.Stamp{}, wide), random: rand.New(rand.NewPCG(1, 2))}
+	a := &ageing{itemShape: shape, draft: graph.NewDraft(graph.Empty(), graph.VersionID{}, wide), random: rand.New(rand.NewPCG(1, 2))}
 	if shape.indexed {
 		sure(a.draft.CreateIndex(graph.IndexDefinition{Name: "n", LabelsOrTypes: []string{"Item"}, Properties: []string{"n"}}))
 	}
@@ -80,7 +80,7 @@ func (a *ageing) remove(id graph.NodeID) {
 func (a *ageing) repeat(steps int, step func(i int)) *graph.Graph {
 	for i := range steps {
 		if step(i); a.random.IntN(20) == 0 {
-			a.draft = graph.NewDraft(a.draft.Graph(), graph.Stamp{}, wide)
+			a.draft = graph.NewDraft(a.draft.Graph(), graph.VersionID{}, wide)
 		}
 	}
 	return a.draft.Graph()
@@ -209,13 +209,13 @@ func TestColumns_FollowAQueue(t *testing.T) {
 // TestLoadedIndex_FreesItsKeys: a load puts the keys of a leaf into one piece of memory.
 func TestLoadedIndex_FreesItsKeys(t *testing.T) {
 	const nodes = 32 * 500
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	sure(d.CreateIndex(graph.IndexDefinition{Name: "n", LabelsOrTypes: []string{"Item"}, Properties: []string{"n"}}))
 	for i := range nodes {
 		sure(d.CreateNode([]string{"Item"}, properties("n", fmt.Sprintf("%0100d", i))))
 	}
 	_, records := storedVersion(t, d)
-	d = graph.NewDraft(sure(graph.Load(records)), graph.Stamp{Sequence: 2}, wide)
+	d = graph.NewDraft(sure(graph.Load(records)), graph.VersionID{Sequence: 2}, wide)
 	for id := range graph.NodeID(nodes) {
 		if id%32 != 0 {
 			sure(0, d.DeleteNode(id))

@@ -10,7 +10,7 @@ import (
 
 // numbered returns a graph of two segments whose nodes have label 0, and their id modulo 100 under each of some keys.
 func numbered(t *testing.T, keys int) *Graph {
-	d := NewDraft(Empty(), Stamp{Term: 1, Sequence: 1}, DraftLimits{})
+	d := NewDraft(Empty(), VersionID{Term: 1, Sequence: 1}, DraftLimits{})
 	for id := range int64(2 * SegmentSize) {
 		var b value.MapBuilder
 		for key := range keys {
@@ -25,7 +25,7 @@ func numbered(t *testing.T, keys int) *Graph {
 
 // withFirst returns a version in which the first key of the first node is n.
 func withFirst(t *testing.T, g *Graph, n int64) *Graph {
-	d := NewDraft(g, Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, DraftLimits{})
+	d := NewDraft(g, VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, DraftLimits{})
 	if _, err := d.SetNodeProperty(0, "k0", value.Int(n)); err != nil {
 		t.Error(err)
 	}

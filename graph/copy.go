@@ -50,7 +50,7 @@ func (c *Copy) Next() (Changes, error) { return c.NextOn(c.made, math.MaxInt) }
 // NextOn is Next for a caller that has the target in memory, with all pieces so far. The Copy then needs no graph of its own. The
 // piece ends with the item that brings it to enoughBytes.
 func (c *Copy) NextOn(target *Graph, enoughBytes int) (Changes, error) {
-	draft := NewDraft(target, Stamp{Term: 1, Sequence: target.Stamp().Sequence + 1}, c.limits)
+	draft := NewDraft(target, VersionID{Term: 1, Sequence: target.Stamp().Sequence + 1}, c.limits)
 	draft.m.copies = true
 	for len(c.phases) > 0 && draft.Bytes() < enoughBytes {
 		more, err := c.copyNext(draft)

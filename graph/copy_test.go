@@ -26,7 +26,7 @@ func TestCopy_IsEqual(t *testing.T) {
 			if changes.Count == 0 {
 				break
 			}
-			draft := graph.NewDraft(target, graph.Stamp{Term: 3, Sequence: piece}, limits)
+			draft := graph.NewDraft(target, graph.VersionID{Term: 3, Sequence: piece}, limits)
 			if err := draft.Replay(changes); err != nil {
 				t.Fatalf("seed %d, piece %d: %v", seed, piece, err)
 			}
@@ -39,7 +39,7 @@ func TestCopy_IsEqual(t *testing.T) {
 	}
 }
 
-// TestCopy_KeepsTheOrderOfLabels frees the unused names after each piece, as a lane does.
+// TestCopy_KeepsTheOrderOfLabels frees the unused names after each piece, as a write queue does.
 func TestCopy_KeepsTheOrderOfLabels(t *testing.T) {
 	for seed := range uint64(100) {
 		random, names := rand.New(rand.NewPCG(seed, 7)), strings.Fields("A B C D E F")
@@ -47,7 +47,7 @@ func TestCopy_KeepsTheOrderOfLabels(t *testing.T) {
 			random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 			return names[:count]
 		}
-		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		first, err := draft.CreateNode(some(len(names)), nil)
 		for range 12 {
 			_, failed := draft.CreateNode(some(random.IntN(4)), value.NewMap([]string{"k"}, []value.Value{value.Int(1)}))
@@ -65,7 +65,7 @@ func TestCopy_KeepsTheOrderOfLabels(t *testing.T) {
 			if err == nil && changes.Count == 0 {
 				break
 			}
-			draft := graph.NewDraft(target, graph.Stamp{Term: 3, Sequence: piece}, graph.DraftLimits{})
+			draft := graph.NewDraft(target, graph.VersionID{Term: 3, Sequence: piece}, graph.DraftLimits{})
 			if err := errors.Join(err, draft.ReplayCopy(changes), draft.Check(), draft.FreeUnusedNames()); err != nil {
 				t.Fatalf("seed %d, piece %d: %v", seed, piece, err)
 			}
@@ -94,7 +94,7 @@ func randomGraph(t *testing.T, seed uint64) *graph.Graph {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 41))
 	p := &program{choose: random.IntN, model: newModel(), schema: true}
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for range 20 + random.IntN(200) {
 		if err := p.step(draft); err != nil {
 			t.Fatal(err)
@@ -126,7 +126,7 @@ func deleteAll(t *testing.T, draft *graph.Draft, nodesToo bool) {
 // TestCopy_FarIDs copies ids with larger gaps than one new entity may leave.
 func TestCopy_FarIDs(t *testing.T) {
 	const step = 1 << 24
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for i := range uint64(6) {
 		draft.UseIDs((i+1)*step, (i+1)*step)
 		node, err := draft.CreateNode([]string{"A"}, asMap(map[string]value.Value{"i": value.Int(int64(i))}))
@@ -160,7 +160,7 @@ func TestCopy_FarIDs(t *testing.T) {
 
 // TestCopy_TooLarge copies a node that fits into no piece.
 func TestCopy_TooLarge(t *testing.T) {
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	if _, err := draft.CreateNode(nil, asMap(map[string]value.Value{"b": value.Bytes(make([]byte, 3000))})); err != nil {
 		t.Fatal(err)
 	}

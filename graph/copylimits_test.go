@@ -102,7 +102,7 @@ var sourcesAtTheLimits = map[string]func(sourceDraft){
 }
 
 func sourceAtTheLimits(t *testing.T, name string) *graph.Graph {
-	d := sourceDraft{graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{MaxBytes: math.MaxInt}), t}
+	d := sourceDraft{graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{MaxBytes: math.MaxInt}), t}
 	sourcesAtTheLimits[name](d)
 	return d.Graph()
 }
@@ -115,7 +115,7 @@ func copyAll(source *graph.Graph, limits graph.DraftLimits) (*graph.Graph, error
 		if err != nil || changes.Count == 0 {
 			return target, err
 		}
-		draft := graph.NewDraft(target, graph.Stamp{Term: 3, Sequence: piece}, limits)
+		draft := graph.NewDraft(target, graph.VersionID{Term: 3, Sequence: piece}, limits)
 		if err := draft.ReplayCopy(changes); err != nil {
 			return nil, err
 		}
@@ -146,7 +146,7 @@ func TestReplayCopy_AloneMayExceedARecord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	draft := graph.NewDraft(target, graph.Stamp{Term: 4, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(target, graph.VersionID{Term: 4, Sequence: 1}, graph.DraftLimits{})
 	if _, err := draft.SetNodeProperty(1, "000", value.Bool(true)); !errors.As(err, new(*graph.LimitError)) {
 		t.Errorf("a write to a full record of a copy: %v, want a LimitError", err)
 	}

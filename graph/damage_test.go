@@ -14,7 +14,7 @@ func TestLoad_EveryChangeIsInTheStore(t *testing.T) {
 	stored := openDisk(t).database()
 	version := graph.Empty()
 	step := func(sequence uint64, write func(d *graph.Draft)) {
-		d := graph.NewDraft(version, graph.Stamp{Sequence: sequence}, graph.DraftLimits{})
+		d := graph.NewDraft(version, graph.VersionID{Sequence: sequence}, graph.DraftLimits{})
 		write(d)
 		out, err := graph.Apply(graph.Input{Graph: version, Meta: version.Meta(), Changes: d.Changes()})
 		if err != nil {

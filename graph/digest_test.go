@@ -13,7 +13,7 @@ import (
 
 // TestDigest_Vector uses the vector in docs/specs/digest.md, which was also computed with another implementation.
 func TestDigest_Vector(t *testing.T) {
-	d := NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{})
+	d := NewDraft(Empty(), VersionID{Sequence: 1}, DraftLimits{})
 	properties := value.NewMap([]string{"pi", "name"}, []value.Value{value.Float(3.5), value.String("Ada")})
 	if _, err := d.CreateNode([]string{"Person"}, properties); err != nil {
 		t.Fatal(err)

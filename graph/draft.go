@@ -32,7 +32,7 @@ type DraftLimits struct {
 // the versions that it returns are ordinary immutable ones.
 type Draft struct {
 	m      *mutation
-	base   Stamp
+	base   VersionID
 	limits DraftLimits
 	frozen *Graph // the current version, or nil if something was written since
 	origin *Graph // the base
@@ -71,7 +71,7 @@ type draftBuffers struct {
 }
 
 // NewDraft returns a draft on top of a version. The result will have the given stamp.
-func NewDraft(base *Graph, stamp Stamp, limits DraftLimits) *Draft {
+func NewDraft(base *Graph, stamp VersionID, limits DraftLimits) *Draft {
 	if limits.MaxOperations == 0 {
 		limits.MaxOperations = DefaultMaxOperations
 	}

@@ -12,7 +12,7 @@ import (
 
 // TestDraft_Limits: a write that exceeds a limit fails with its name and leaves nothing behind.
 func TestDraft_Limits(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{MaxOperations: 2, MaxBytes: 3 << 20})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{MaxOperations: 2, MaxBytes: 3 << 20})
 	large := strings.Repeat("x", 900<<10)
 	var limit *graph.LimitError
 	for name, write := range map[string]func() error{
@@ -49,7 +49,7 @@ func TestDraft_Limits(t *testing.T) {
 
 // TestDraft_NameLimit creates more than 65 536 labels.
 func TestDraft_NameLimit(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 20})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 20})
 	for i := 0; i < graph.MaxNames; i += 64 {
 		labels := make([]string, 64)
 		for j := range labels {
@@ -111,7 +111,7 @@ func TestDraft_IDsAreNeverReused(t *testing.T) {
 	if id := mustNode(t, d, nil); id != 1 {
 		t.Fatalf("id %d after a deleted node 0, want 1", id)
 	}
-	block := graph.NewDraft(d.Graph(), graph.Stamp{Sequence: 2}, graph.DraftLimits{})
+	block := graph.NewDraft(d.Graph(), graph.VersionID{Sequence: 2}, graph.DraftLimits{})
 	block.UseIDs(1000, 500)
 	if id := mustNode(t, block, nil); id != 1000 {
 		t.Fatalf("id %d from a block at 1000, want 1000", id)
@@ -119,11 +119,11 @@ func TestDraft_IDsAreNeverReused(t *testing.T) {
 	if r, err := block.CreateRelationship("R", 1000, 1, nil); err != nil || r != 500 {
 		t.Fatalf("relationship id %d, %v; want 500", r, err)
 	}
-	after := graph.NewDraft(block.Graph(), graph.Stamp{Sequence: 3}, graph.DraftLimits{})
+	after := graph.NewDraft(block.Graph(), graph.VersionID{Sequence: 3}, graph.DraftLimits{})
 	if err := after.Replay(d.Changes()); !errors.Is(err, graph.ErrMalformed) {
 		t.Fatalf("create an existing node: error %v, want ErrMalformed", err)
 	}
-	far := graph.NewDraft(block.Graph(), graph.Stamp{Sequence: 3}, graph.DraftLimits{})
+	far := graph.NewDraft(block.Graph(), graph.VersionID{Sequence: 3}, graph.DraftLimits{})
 	far.UseIDs(1<<40, 0)
 	var limit *graph.LimitError
 	if _, err := far.CreateNode(nil, nil); !errors.As(err, &limit) {
@@ -136,15 +136,15 @@ func TestDraft_Replay(t *testing.T) {
 	base := newDraft(t)
 	node := mustNode(t, base, []string{"P"}, "a", 1)
 	version := base.Graph()
-	late := graph.NewDraft(version, graph.Stamp{Sequence: 3}, graph.DraftLimits{})
+	late := graph.NewDraft(version, graph.VersionID{Sequence: 3}, graph.DraftLimits{})
 	late.UseIDs(100, 100)
 	created := mustNode(t, late, []string{"Late"}, "b", 2)
 	if _, err := late.CreateRelationship("R", node, created, nil); err != nil {
 		t.Fatal(err)
 	}
-	meanwhile := graph.NewDraft(version, graph.Stamp{Sequence: 2}, graph.DraftLimits{})
+	meanwhile := graph.NewDraft(version, graph.VersionID{Sequence: 2}, graph.DraftLimits{})
 	mustNode(t, meanwhile, []string{"Q"}, "c", 3)
-	rebased := graph.NewDraft(meanwhile.Graph(), graph.Stamp{Sequence: 4}, graph.DraftLimits{})
+	rebased := graph.NewDraft(meanwhile.Graph(), graph.VersionID{Sequence: 4}, graph.DraftLimits{})
 	if err := rebased.Replay(late.Changes()); err != nil {
 		t.Fatal(err)
 	}

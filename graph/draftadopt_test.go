@@ -52,12 +52,12 @@ func TestContinue_KeepsTheLimitsOfTheCommit(t *testing.T) {
 		mustNode(t, transaction, []string{"A"}, "text", "some words")
 	}
 	for _, limits := range []graph.DraftLimits{{MaxOperations: 9}, {MaxBytes: 100}} {
-		if graph.NewDraft(base, graph.Stamp{Term: 1}, limits).Continue(transaction.Freeze()) == nil {
+		if graph.NewDraft(base, graph.VersionID{Term: 1}, limits).Continue(transaction.Freeze()) == nil {
 			t.Errorf("%+v allow it", limits)
 		}
 	}
-	commit, parts, limits := graph.NewDraft(base, graph.Stamp{Term: 1}, graph.DraftLimits{}), 0, graph.PartLimits{MaxOperations: 4, MaxBytes: 1 << 20}
-	commit.HandOut(limits, func() graph.Stamp { return graph.Stamp{Term: 1, Sequence: uint64(parts)} }, func(graph.Part) (graph.PartLimits, error) {
+	commit, parts, limits := graph.NewDraft(base, graph.VersionID{Term: 1}, graph.DraftLimits{}), 0, graph.PartLimits{MaxOperations: 4, MaxBytes: 1 << 20}
+	commit.HandOut(limits, func() graph.VersionID { return graph.VersionID{Term: 1, Sequence: uint64(parts)} }, func(graph.Part) (graph.PartLimits, error) {
 		parts++
 		return limits, nil
 	})
@@ -74,7 +74,7 @@ func TestTrySetProperties_ReadsWhatItWrites(t *testing.T) {
 		t.Fatal("nothing was written")
 	}
 	for key, conflicts := range map[string]bool{"z": true, "absent": true, "b": false} {
-		other := graph.NewDraft(base, graph.Stamp{Term: 9}, graph.DraftLimits{})
+		other := graph.NewDraft(base, graph.VersionID{Term: 9}, graph.DraftLimits{})
 		if _, err := other.SetNodeProperty(0, key, value.Int(99)); err != nil {
 			t.Fatal(err)
 		}

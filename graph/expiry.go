@@ -13,7 +13,7 @@ import (
 // The leader must know when to delete without loading a database. Meta.Expiry therefore has the earliest due time of all rules.
 //
 // Invariants:
-//   - Meta.Expiry.DueMs is exact after each write, since its lane calls NoteExpiry last. The index of a rule is complete in every
+//   - Meta.Expiry.DueMs is exact after each write, since its write queue calls NoteExpiry last. The index of a rule is complete in every
 //     draft for that, like the index of a constraint.
 //   - The property has a type constraint for as long as the rule exists, so every entry is a zoned datetime.
 //   - Meta.Expiry belongs to one database, and is outside its digest. A Copy does not carry it, and pauses its target instead.

@@ -11,7 +11,7 @@ import (
 // whose digest and size are right, but never a panic.
 func FuzzDecodeOps(f *testing.F) {
 	base := fuzzBase(f)
-	d := NewDraft(base, Stamp{Sequence: 2}, DraftLimits{})
+	d := NewDraft(base, VersionID{Sequence: 2}, DraftLimits{})
 	if _, err := d.CreateNode([]string{"A", "B"}, nil); err != nil {
 		f.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func FuzzDecodeOps(f *testing.F) {
 	f.Add(d.Changes().Ops, d.Changes().Count)
 	f.Add([]byte{opsFormat, opDeleteNode, 0}, 1)
 	f.Fuzz(func(t *testing.T, ops []byte, count int) {
-		changes := Changes{Base: base.Stamp(), Stamp: Stamp{Sequence: 3}, Strings: []string{"A", "B", "k", "R", "index"}, Ops: ops, Count: count}
+		changes := Changes{Base: base.Stamp(), Stamp: VersionID{Sequence: 3}, Strings: []string{"A", "B", "k", "R", "index"}, Ops: ops, Count: count}
 		checked := CheckChanges(changes)
 		out, err := Apply(Input{Graph: base, Meta: base.Meta(), Changes: changes})
 		if err == nil && checked != nil {
@@ -45,7 +45,7 @@ func FuzzDecodeOps(f *testing.F) {
 
 func fuzzBase(t testing.TB) *Graph {
 	t.Helper()
-	d := NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{})
+	d := NewDraft(Empty(), VersionID{Sequence: 1}, DraftLimits{})
 	for range 3 {
 		if _, err := d.CreateNode([]string{"A"}, value.NewMap([]string{"k"}, []value.Value{value.Int(1)})); err != nil {
 			t.Fatal(err)

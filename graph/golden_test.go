@@ -16,7 +16,7 @@ import (
 // goldenDraft creates one of everything that operations, records and digests can contain.
 func goldenDraft(t *testing.T) *graph.Draft {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 3, Sequence: 9}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 3, Sequence: 9}, graph.DraftLimits{})
 	ada := mustNode(t, d, []string{"Person", "Ärger"}, "name", "Ada", "born", 1815, "pi", 3.5)
 	city := mustNode(t, d, []string{"City"}, "name", "London")
 	gone := mustNode(t, d, nil)
@@ -48,7 +48,7 @@ func goldenDraft(t *testing.T) *graph.Draft {
 // propertyListsDraft sets several properties of a node and of a relationship.
 func propertyListsDraft(t *testing.T) *graph.Draft {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 5, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 5, Sequence: 1}, graph.DraftLimits{})
 	a := mustNode(t, d, nil, "a", 1, "b", 2)
 	if _, err := d.CreateRelationship("T", a, a, nil); err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func propertyListsDraft(t *testing.T) *graph.Draft {
 // constraintsDraft creates one constraint of each kind that goldenDraft does not cover.
 func constraintsDraft(t *testing.T) *graph.Draft {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 4, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 4, Sequence: 1}, graph.DraftLimits{})
 	a := mustNode(t, d, []string{"P"}, "x", 1, "y", "é")
 	b := mustNode(t, d, []string{"P"}, "x", 1, "y", "f")
 	if _, err := d.CreateRelationship("T", a, b, properties("since", 1835)); err != nil {
@@ -90,7 +90,7 @@ func constraintsDraft(t *testing.T) *graph.Draft {
 // expiryDraft creates a paused expiry rule, and a node that it covers.
 func expiryDraft(t *testing.T) *graph.Draft {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 6, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 6, Sequence: 1}, graph.DraftLimits{})
 	seen := []string{"seen"}
 	_, constraint := d.CreateConstraint(graph.ConstraintDefinition{
 		Name: "typed", Kind: graph.Typed, LabelOrType: "S", Properties: seen, PropertyType: graph.ParsePropertyType("ZONED DATETIME"),

@@ -39,10 +39,10 @@ func (g *Graph) Meta() Meta {
 }
 
 // Stamp returns the stamp of the version.
-func (g *Graph) Stamp() Stamp { return g.meta.Stamp }
+func (g *Graph) Stamp() VersionID { return g.meta.Stamp }
 
 // Advanced returns a version with the same contents and another stamp, which hands out no ids below the given ones.
-func (g *Graph) Advanced(stamp Stamp, nextNode, nextRelationship uint64) *Graph {
+func (g *Graph) Advanced(stamp VersionID, nextNode, nextRelationship uint64) *Graph {
 	next := *g
 	next.meta.Stamp = stamp
 	next.meta.NextNode = max(g.meta.NextNode, nextNode)

@@ -28,12 +28,12 @@ const maxID = 1 << 48
 // maxIDGap bounds how far a new id may be above the next unused one: ids come in blocks.
 const maxIDGap = 1 << 24
 
-// Stamp identifies a version of a database: the Raft term and the lane's sequence number in it. Stamps only increase
+// VersionID identifies a version of a database: the Raft term and the write queue's sequence number in it. Stamps only increase
 // and are never reused. A stamp means nothing without its database.
-type Stamp struct{ Term, Sequence uint64 }
+type VersionID struct{ Term, Sequence uint64 }
 
 // String returns term.sequence.
-func (s Stamp) String() string { return fmt.Sprintf("%d.%d", s.Term, s.Sequence) }
+func (s VersionID) String() string { return fmt.Sprintf("%d.%d", s.Term, s.Sequence) }
 
 // Digest is a hash over all records of a database, independent of their order (R18), big endian.
 type Digest [16]byte
@@ -42,13 +42,13 @@ type Digest [16]byte
 func (d Digest) String() string { return hex.EncodeToString(d[:]) }
 
 // After reports whether s is the stamp of a later version than other.
-func (s Stamp) After(other Stamp) bool {
+func (s VersionID) After(other VersionID) bool {
 	return s.Term > other.Term || s.Term == other.Term && s.Sequence > other.Sequence
 }
 
 // Meta has the figures of a version. They are exact and updated with every write.
 type Meta struct {
-	Stamp            Stamp
+	Stamp            VersionID
 	NextNode         uint64 // above every id that a node ever had
 	NextRelationship uint64 // above every id that a relationship ever had
 	NextSchema       uint64 // above every id that an index or constraint ever had

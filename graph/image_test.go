@@ -65,7 +65,7 @@ func TestLoadImage_RefusesWhatIsNotItsVersion(t *testing.T) {
 }
 
 func TestLoadImage_KeepsLargeRecordsAndItsLimit(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{MaxBytes: 64 << 20})
 	if _, err := d.CreateIndex(graph.IndexDefinition{Name: "by_text", LabelsOrTypes: []string{"A"}, Properties: []string{"text"}}); err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func TestLoadImage_GivesUpAJournalThatRewritesALargeEntity(t *testing.T) {
 	}{{"views", 10, nil}, {"views", 1000, graph.ErrSlowReplay}, {"title", 10, graph.ErrSlowReplay}} {
 		stored, g := openDisk(t).database(), graph.Empty()
 		write := func(change func(*graph.Draft) error) graph.Changes {
-			d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+			d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
 			failed := change(d)
 			out, err := graph.Apply(graph.Input{Graph: g, Meta: g.Meta(), Changes: d.Changes()})
 			if failed != nil || err != nil {

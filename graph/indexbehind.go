@@ -66,7 +66,7 @@ func (b *Build) resume(x *Index, last *lastComplete, pause func() error) error {
 }
 
 // CarryIndexes returns the version to with the indexes that are complete only in the earlier version from. Without it,
-// an index that a node has built would be lost with the next version made by a lane. The cost depends on what the two
+// an index that a node has built would be lost with the next version made by a write queue. The cost depends on what the two
 // versions do not share. After an error of pause, which may be nil, the search indexes stay behind.
 func CarryIndexes(from, to *Graph, pause func() error) *Graph {
 	var ranges, searches []*Index

@@ -41,7 +41,7 @@ func noError[T any](v T, err error) T {
 }
 
 func withTextIndexes() *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for name, properties := range map[string][]string{"one": {"a"}, "two": {"a", "b"}} {
 		noError(d.CreateIndex(graph.IndexDefinition{Name: name, Kind: graph.FulltextIndex, LabelsOrTypes: []string{"D"}, Properties: properties}))
 	}
@@ -63,7 +63,7 @@ func TestApply_LeavesInterruptedIndexesToABuild(t *testing.T) {
 		follower := leader
 		var nodes []graph.NodeID
 		for step := range uint64(rapid.IntRange(1, 4).Draw(t, "writes")) {
-			d := graph.NewDraft(leader, graph.Stamp{Term: 1, Sequence: step + 2}, graph.DraftLimits{})
+			d := graph.NewDraft(leader, graph.VersionID{Term: 1, Sequence: step + 2}, graph.DraftLimits{})
 			if len(nodes) > 0 && rapid.Bool().Draw(t, "deletes") {
 				noError(0, d.DeleteNode(nodes[0]))
 				nodes = nodes[1:]
@@ -93,12 +93,12 @@ func TestApply_LeavesInterruptedIndexesToABuild(t *testing.T) {
 }
 
 func TestDraft_StopsWithinOneTextAndResumesFromItsBase(t *testing.T) {
-	d := graph.NewDraft(withTextIndexes(), graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+	d := graph.NewDraft(withTextIndexes(), graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 	for seed := range 20 {
 		noError(d.CreateNode([]string{"D"}, longText(seed)))
 	}
 	base := d.Graph()
-	d = graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 3}, graph.DraftLimits{})
+	d = graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 3}, graph.DraftLimits{})
 	d.OnLongWork(interruptAfter(0))
 	if _, err := d.CreateNode([]string{"D"}, longText(0)); err != errInterrupted {
 		t.Fatalf("the write ended with %v", err)

@@ -142,7 +142,7 @@ func TestIndex_DroppedWhileBuilt(t *testing.T) {
 	}
 }
 
-// TestIndex_IsCarriedOver: a lane made a version without the index, and gets it from the version with the node's build.
+// TestIndex_IsCarriedOver: a write queue made a version without the index, and gets it from the version with the node's build.
 func TestIndex_IsCarriedOver(t *testing.T) {
 	base := people(t, 100)
 	d := draftOn(base)
@@ -150,33 +150,33 @@ func TestIndex_IsCarriedOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	version := d.Graph()
-	lane := draftOn(version)
-	mustNode(t, lane, []string{"P"}, "x", 7)
+	writeQueue := draftOn(version)
+	mustNode(t, writeQueue, []string{"P"}, "x", 7)
 	installed, err := graph.BuildAll(version)
 	if err != nil {
 		t.Fatal(err)
 	}
-	carried := graph.CarryIndexes(installed, lane.Graph(), nil)
+	carried := graph.CarryIndexes(installed, writeQueue.Graph(), nil)
 	x, found := carried.Index("i")
 	if !found || x.Len() != 101 || len(nodeIDs(x.Seek([]value.Value{value.Int(7)}))) != 2 {
 		t.Fatalf("found %v, %d entries; want 101, two of them with value 7", found, x.Len())
 	}
-	if _, found := lane.Graph().Index("i"); found {
+	if _, found := writeQueue.Graph().Index("i"); found {
 		t.Error("the lane's original version was changed")
 	}
 	if graph.CarryIndexes(base, base, nil) != base {
 		t.Error("a version without missing indexes was copied")
 	}
 
-	reader := graph.NewDraft(installed, graph.Stamp{Term: 1, Sequence: 99}, graph.DraftLimits{})
+	reader := graph.NewDraft(installed, graph.VersionID{Term: 1, Sequence: 99}, graph.DraftLimits{})
 	set := reader.Track()
 	tracked, _ := reader.Graph().Index("i")
 	nodeIDs(tracked.Seek([]value.Value{value.Int(8)}))
-	if set.Difference(installed, lane.Graph()) != "" {
+	if set.Difference(installed, writeQueue.Graph()) != "" {
 		t.Error("an unchanged span counts as changed because the index is incomplete in the later version")
 	}
 	nodeIDs(tracked.Seek([]value.Value{value.Int(7)}))
-	if set.Difference(installed, lane.Graph()) == "" {
+	if set.Difference(installed, writeQueue.Graph()) == "" {
 		t.Error("a changed span counts as unchanged")
 	}
 }

@@ -75,7 +75,7 @@ func TestDraft_EndsAPartByItsIndexEntries(t *testing.T) {
 	g, labels := manyIndexes(t, 100)
 	d, limits := nextDraft(g, graph.DraftLimits{MaxOperations: math.MaxInt}), graph.PartLimits{MaxOperations: 1000, MaxBytes: 128 << 10}
 	parts := 0
-	d.HandOut(limits, func() graph.Stamp { return graph.Stamp{Term: 2, Sequence: uint64(parts)} }, func(p graph.Part) (graph.PartLimits, error) {
+	d.HandOut(limits, func() graph.VersionID { return graph.VersionID{Term: 2, Sequence: uint64(parts)} }, func(p graph.Part) (graph.PartLimits, error) {
 		if parts++; p.Built.Meta().Bytes-p.On.Meta().Bytes > 2<<20 {
 			t.Errorf("a part adds %d bytes", p.Built.Meta().Bytes-p.On.Meta().Bytes)
 		}
@@ -107,7 +107,7 @@ func TestDraft_EndsAPartByTheRecordsThatItRewrites(t *testing.T) {
 	id := checked[graph.NodeID](t)(d.CreateNode(nil, textOfSize(500_000)))
 	d = nextDraft(d.Graph(), graph.DraftLimits{MaxOperations: math.MaxInt})
 	limits, parts := graph.PartLimits{MaxOperations: 1000, MaxBytes: 128 << 10}, 0
-	d.HandOut(limits, func() graph.Stamp { return graph.Stamp{Term: 2, Sequence: uint64(parts)} }, func(graph.Part) (graph.PartLimits, error) {
+	d.HandOut(limits, func() graph.VersionID { return graph.VersionID{Term: 2, Sequence: uint64(parts)} }, func(graph.Part) (graph.PartLimits, error) {
 		parts++
 		return limits, nil
 	})

@@ -16,7 +16,7 @@ import (
 func storeRandomGraph(t *testing.T, stored *database, nodes, types int) *model {
 	t.Helper()
 	random, m := rand.New(rand.NewPCG(uint64(types), 49)), newModel()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	for range nodes {
 		m.nodes[mustNode(t, d, nil)] = modelNode{}
 	}

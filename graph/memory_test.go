@@ -69,7 +69,7 @@ func labels(n int) func(i int) []string {
 // made creates nodes, without labels or properties if those are nil.
 func made(t *testing.T, count int, labels func(int) []string, properties func(int) *value.Map) *graph.Graph {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	for i := range count {
 		var l []string
 		var p *value.Map
@@ -87,7 +87,7 @@ func made(t *testing.T, count int, labels func(int) []string, properties func(in
 }
 
 func supernode(t *testing.T) *graph.Graph {
-	d := graph.NewDraft(made(t, 1_000, nil, nil), graph.Stamp{Sequence: 2}, wide)
+	d := graph.NewDraft(made(t, 1_000, nil, nil), graph.VersionID{Sequence: 2}, wide)
 	for i := range 100_000 {
 		if _, err := d.CreateRelationship(fmt.Sprint("R", i%3), 0, graph.NodeID(1+i%999), nil); err != nil {
 			t.Fatal(err)
@@ -97,7 +97,7 @@ func supernode(t *testing.T) *graph.Graph {
 }
 
 func propertied(t *testing.T) *graph.Graph {
-	d := graph.NewDraft(made(t, 2_000, labels(1), nil), graph.Stamp{Sequence: 2}, wide)
+	d := graph.NewDraft(made(t, 2_000, labels(1), nil), graph.VersionID{Sequence: 2}, wide)
 	for i := range 40_000 {
 		if _, err := d.CreateRelationship("R", graph.NodeID(i%2_000), graph.NodeID(i*7%2_000), person(i)); err != nil {
 			t.Fatal(err)
@@ -107,7 +107,7 @@ func propertied(t *testing.T) *graph.Graph {
 }
 
 func indexed(t *testing.T) *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	for _, name := range []string{"a", "b", "c"} {
 		if _, err := d.CreateIndex(graph.IndexDefinition{Name: name, LabelsOrTypes: []string{"L"}, Properties: []string{name}}); err != nil {
 			t.Fatal(err)
@@ -129,7 +129,7 @@ func churned(t *testing.T) *graph.Graph {
 	g := social(t, nodes, 2)
 	random := rand.New(rand.NewPCG(4, 4))
 	for round := range uint64(1_000) {
-		d := graph.NewDraft(g, graph.Stamp{Sequence: 2 + round}, wide)
+		d := graph.NewDraft(g, graph.VersionID{Sequence: 2 + round}, wide)
 		for range 10 {
 			id := graph.NodeID(random.IntN(nodes))
 			switch {
@@ -159,7 +159,7 @@ func churned(t *testing.T) *graph.Graph {
 // TestLoadWithin_StopsAtTheLimit: loading stops soon after the version exceeds the limit.
 func TestLoadWithin_StopsAtTheLimit(t *testing.T) {
 	stored := openDisk(t).database()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	for i := range 5_000 {
 		if _, err := d.CreateNode([]string{"Person"}, person(i)); err != nil {
 			t.Fatal(err)
@@ -188,7 +188,7 @@ func TestLoadWithin_StopsAtTheLimit(t *testing.T) {
 func TestBytesBeyond_CountsTheRecordsThatDiffer(t *testing.T) {
 	for _, size := range []uint64{7 << 10, 100 << 10} { // in a slab, and apart
 		base := made(t, 64, nil, long(int(size)))
-		d := graph.NewDraft(base, graph.Stamp{Sequence: 2}, wide)
+		d := graph.NewDraft(base, graph.VersionID{Sequence: 2}, wide)
 		sure(d.SetNodeProperty(3, "seen", value.Bool(true)))
 		if got := d.Graph().BytesBeyond(base); got < size || got > 2*size || base.BytesBeyond(base) != 0 {
 			t.Errorf("one changed record of %d bytes counts %d", size, got)

@@ -39,7 +39,7 @@ func (r *replicas) draft(t reporter) *graph.Draft {
 	t.Helper()
 	r.stamp++
 	r.builds(t)
-	return graph.NewDraft(r.version, graph.Stamp{Term: 1, Sequence: r.stamp}, graph.DraftLimits{})
+	return graph.NewDraft(r.version, graph.VersionID{Term: 1, Sequence: r.stamp}, graph.DraftLimits{})
 }
 
 // builds starts a build, or finishes one that was started some versions ago. The index of a constraint is always
@@ -256,7 +256,7 @@ func TestDigest_AfterManyOperations(t *testing.T) {
 	p := &program{choose: random.IntN, model: newModel(), schema: true}
 	version, stored := graph.Empty(), d.database()
 	for i := range size.Long(20, 100) {
-		draft := graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: uint64(i) + 1}, graph.DraftLimits{})
+		draft := graph.NewDraft(version, graph.VersionID{Term: 1, Sequence: uint64(i) + 1}, graph.DraftLimits{})
 		for draft.Operations() < 100 {
 			if err := p.step(draft); err != nil {
 				t.Fatal(err)
@@ -284,7 +284,7 @@ func TestDigest_DoesNotDependOnTransactions(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 3))
 			p := &program{choose: random.IntN, model: newModel()}
 			version := graph.Empty()
-			draft := graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+			draft := graph.NewDraft(version, graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 			for i := range 120 {
 				if err := p.step(draft); err != nil {
 					rt.Fatal(err)
@@ -295,11 +295,11 @@ func TestDigest_DoesNotDependOnTransactions(t *testing.T) {
 						rt.Fatal(err)
 					}
 					version = out.Graph
-					draft = graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: uint64(i) + 2}, graph.DraftLimits{})
+					draft = graph.NewDraft(version, graph.VersionID{Term: 1, Sequence: uint64(i) + 2}, graph.DraftLimits{})
 				}
 			}
 			meta := version.Meta()
-			meta.Stamp = graph.Stamp{}
+			meta.Stamp = graph.VersionID{}
 			return meta
 		}
 		cuts := rapid.SliceOfN(rapid.Bool(), 120, 120).Draw(rt, "cuts")
@@ -323,8 +323,8 @@ func TestVersion_NeverChanges(t *testing.T) {
 	version := graph.Empty()
 	for i := range 30 {
 		branch := &program{choose: random.IntN, model: p.model.clone(), schema: true}
-		abandoned := graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: uint64(2 * i)}, graph.DraftLimits{})
-		draft := graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: uint64(2*i + 1)}, graph.DraftLimits{})
+		abandoned := graph.NewDraft(version, graph.VersionID{Term: 1, Sequence: uint64(2 * i)}, graph.DraftLimits{})
+		draft := graph.NewDraft(version, graph.VersionID{Term: 1, Sequence: uint64(2*i + 1)}, graph.DraftLimits{})
 		for step := range 40 {
 			if err := branch.step(abandoned); err != nil {
 				t.Fatal(err)

@@ -34,26 +34,26 @@ func freeNames(t reporter, d *graph.Draft) {
 }
 
 func TestFreeUnusedNames_KeepsItsFormat(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	sure(0, d.DeleteNode(sure(d.CreateNode([]string{"L"}, properties("k", 1)))))
 	before := d.Changes()
 	freeNames(t, d)
 	if got := fmt.Sprintf("%x", d.Changes().Ops[len(before.Ops):]); got != "120000120201" || d.Graph().Meta().Bytes != 0 {
 		t.Errorf("the operations are %s, and leave %d bytes", got, d.Graph().Meta().Bytes)
 	}
-	replayed := graph.NewDraft(made(t, 0, nil, nil), graph.Stamp{Sequence: 2}, wide)
+	replayed := graph.NewDraft(made(t, 0, nil, nil), graph.VersionID{Sequence: 2}, wide)
 	if sure(0, replayed.Replay(d.Changes())); replayed.Operations() != before.Count {
 		t.Errorf("a replay frees what another version did not use")
 	}
 }
 
 func TestApply_RefusesToFreeANameInUse(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{}, wide)
 	sure(d.CreateNode([]string{"OfANode"}, nil))
 	sure(d.CreateIndex(graph.IndexDefinition{Name: "x", LabelsOrTypes: []string{"OfAnIndex"}, Properties: []string{"k"}}))
 	sure(d.CreateConstraint(graph.ConstraintDefinition{Name: "c", Kind: graph.Exists, LabelOrType: "OfAConstraint", Properties: []string{"k"}}))
 	for _, label := range []string{"OfANode", "OfAnIndex", "OfAConstraint", "Unknown"} {
-		changes := graph.Changes{Stamp: graph.Stamp{Sequence: 1}, Strings: []string{label}, Ops: []byte{1, 0x12, 0, 0}, Count: 1}
+		changes := graph.Changes{Stamp: graph.VersionID{Sequence: 1}, Strings: []string{label}, Ops: []byte{1, 0x12, 0, 0}, Count: 1}
 		if _, err := graph.Apply(graph.Input{Graph: d.Graph(), Meta: d.Graph().Meta(), Changes: changes}); err == nil {
 			t.Errorf("%s was freed", label)
 		}
@@ -119,7 +119,7 @@ func TestReadSet_SeesThroughReusedIDsOfNames(t *testing.T) {
 }
 
 func TestReadSet_TreatsARecentNameAsKnown(t *testing.T) {
-	d := graph.NewDraft(made(t, 2, nil, nil), graph.Stamp{Sequence: 2}, wide)
+	d := graph.NewDraft(made(t, 2, nil, nil), graph.VersionID{Sequence: 2}, wide)
 	sure(d.SetNodeProperty(0, "owner", value.Int(1)))
 	sure(d.SetNodeProperty(0, "owner", value.Null))
 	freeNames(t, d)
@@ -130,7 +130,7 @@ func TestReadSet_TreatsARecentNameAsKnown(t *testing.T) {
 		reader.Graph().NodeProperty(0, key)
 	}
 	for id := range graph.NodeID(2) {
-		other := graph.NewDraft(base, graph.Stamp{Sequence: 3}, wide)
+		other := graph.NewDraft(base, graph.VersionID{Sequence: 3}, wide)
 		sure(other.SetNodeProperty(id, "owner", value.Int(2)))
 		if about := set.Difference(base, other.Graph()); (about != "") != (id == 0) {
 			t.Errorf("a write to node %d: %q", id, about)

@@ -44,8 +44,8 @@ const (
 // Changes are the operations of a draft, with explicit ids. They refer to labels, types and keys by their own table of
 // strings (R15). A set operation with null removes the property.
 type Changes struct {
-	Base    Stamp // the version for which they were made
-	Stamp   Stamp // the version that results
+	Base    VersionID // the version for which they were made
+	Stamp   VersionID // the version that results
 	Strings []string
 	Ops     []byte // a format byte, then the operations
 	Count   int

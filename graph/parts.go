@@ -16,7 +16,7 @@ type PartLimits struct{ MaxOperations, MaxBytes int }
 // parts is the state of a draft that hands out its changes in parts.
 type parts struct {
 	limits PartLimits // of the current part
-	stamp  func() Stamp
+	stamp  func() VersionID
 	take   func(Part) (next PartLimits, err error)
 	on     *Graph
 	taken  int  // operations
@@ -27,7 +27,7 @@ type parts struct {
 // be called before anything is written. Whenever a part is full, the draft calls take with it and continues with the
 // next stamp and with the limits that take returns. Changes that stay within the first limits are never handed out. If
 // take fails, so does the current operation, and the draft must be dropped. Such a draft has no savepoints.
-func (d *Draft) HandOut(first PartLimits, stamp func() Stamp, take func(Part) (next PartLimits, err error)) {
+func (d *Draft) HandOut(first PartLimits, stamp func() VersionID, take func(Part) (next PartLimits, err error)) {
 	d.parts = &parts{limits: first, stamp: stamp, take: take, on: d.begun}
 }
 

@@ -28,7 +28,7 @@ func TestVersion_IsReadWhileDraftsWrite(t *testing.T) {
 				if digest, _ := version.RecomputeDigest(); digest != version.Meta().Digest || graphText(version) != first {
 					t.Error("a version changed while it was read")
 				}
-				branch := graph.NewDraft(version, graph.Stamp{Sequence: 5}, graph.DraftLimits{})
+				branch := graph.NewDraft(version, graph.VersionID{Sequence: 5}, graph.DraftLimits{})
 				for range 20 {
 					if _, err := branch.CreateNode([]string{"Person", "Branch"}, properties("name", "x")); err != nil {
 						continue // a random constraint may refuse the second one
@@ -51,7 +51,7 @@ func TestApply_NothingChanged(t *testing.T) {
 	for _, in := range []graph.Input{{Graph: graph.Empty()}, {Reader: stored.space()}, {Graph: graph.Empty(), Built: d.Graph()}} {
 		in.Changes = d.Changes()
 		out, err := graph.Apply(in)
-		if err != nil || out.Meta != (graph.Meta{Stamp: graph.Stamp{Term: 1, Sequence: 1}}) {
+		if err != nil || out.Meta != (graph.Meta{Stamp: graph.VersionID{Term: 1, Sequence: 1}}) {
 			t.Fatalf("meta %+v, %v; want only stamp 1.1", out, err)
 		}
 		stored.commit(out)

@@ -276,7 +276,7 @@ func TestReadSet_AgainstBruteForce(t *testing.T) {
 	for seed := range uint64(rounds) {
 		r := rand.New(rand.NewPCG(seed, 7))
 		p := &program{choose: r.IntN, model: newModel()}
-		first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		if _, err := first.CreateIndex(graph.IndexDefinition{Name: "by_age", LabelsOrTypes: []string{"Person"}, Properties: []string{"age"}}); err != nil {
 			t.Fatal(err)
 		}
@@ -288,7 +288,7 @@ func TestReadSet_AgainstBruteForce(t *testing.T) {
 		run(t, p, first, 5+r.IntN(60))
 		base := first.Graph()
 
-		reader := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 9}, graph.DraftLimits{})
+		reader := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 9}, graph.DraftLimits{})
 		set := reader.Track()
 		var seen []look
 		var answers []string
@@ -297,7 +297,7 @@ func TestReadSet_AgainstBruteForce(t *testing.T) {
 			seen, answers = append(seen, one), append(answers, one.at(reader.Graph()))
 		}
 
-		second := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+		second := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 		run(t, p, second, 1+r.IntN(3))
 		current := second.Graph()
 
@@ -338,7 +338,7 @@ func run(t *testing.T, p *program, d *graph.Draft, steps int) {
 // TestReadSet_NamesOfTheDraftItself reads a key that only the draft knows. Its id belongs to another key in the
 // later version.
 func TestReadSet_NamesOfTheDraftItself(t *testing.T) {
-	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	id, err := first.CreateNode([]string{"A"}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -348,14 +348,14 @@ func TestReadSet_NamesOfTheDraftItself(t *testing.T) {
 		sets      string
 		unchanged bool
 	}{{"other", true}, {"mine", false}} {
-		d := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 9}, graph.DraftLimits{})
+		d := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 9}, graph.DraftLimits{})
 		set := d.Track()
 		if _, err := d.SetNodeProperty(id, "mine", value.Int(1)); err != nil {
 			t.Fatal(err)
 		}
 		key, _ := d.Graph().PropertyKey("mine")
 		d.Graph().NodeProperty(id, key)
-		second := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+		second := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 		if _, err := second.SetNodeProperty(id, c.sets, value.Int(2)); err != nil {
 			t.Fatal(err)
 		}
@@ -366,7 +366,7 @@ func TestReadSet_NamesOfTheDraftItself(t *testing.T) {
 }
 
 func TestReadSet_IsBounded(t *testing.T) {
-	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	const nodes = 20_000
 	for range nodes {
 		if _, err := first.CreateNode([]string{"A"}, value.NewMap([]string{"k"}, []value.Value{value.Int(1)})); err != nil {
@@ -374,7 +374,7 @@ func TestReadSet_IsBounded(t *testing.T) {
 		}
 	}
 	base := first.Graph()
-	d := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 9}, graph.DraftLimits{})
+	d := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 9}, graph.DraftLimits{})
 	set := d.Track()
 	key, _ := base.PropertyKey("k")
 	for range 3 {
@@ -395,7 +395,7 @@ func TestReadSet_IsBounded(t *testing.T) {
 }
 
 func BenchmarkReadSet_Difference(b *testing.B) {
-	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 30, MaxBytes: 1 << 30})
+	first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 30, MaxBytes: 1 << 30})
 	const nodes = 100_000
 	for range nodes {
 		if _, err := first.CreateNode([]string{"A"}, value.NewMap([]string{"k"}, []value.Value{value.Int(1)})); err != nil {
@@ -403,14 +403,14 @@ func BenchmarkReadSet_Difference(b *testing.B) {
 		}
 	}
 	base := first.Graph()
-	second := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+	second := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 	for id := graph.NodeID(0); id < nodes; id += 1000 {
 		if _, err := second.SetNodeProperty(id, "other", value.Int(1)); err != nil {
 			b.Fatal(err)
 		}
 	}
 	for _, read := range []int{10, nodes} {
-		d := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 9}, graph.DraftLimits{})
+		d := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 9}, graph.DraftLimits{})
 		set := d.Track()
 		key, _ := base.PropertyKey("k")
 		for id := range graph.NodeID(read) {
@@ -429,7 +429,7 @@ func BenchmarkReadSet_Difference(b *testing.B) {
 
 // TestReadSet_NamesWhatDiffers, and does not report what a look could not have found.
 func TestReadSet_NamesWhatDiffers(t *testing.T) {
-	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	if _, err := first.CreateIndex(graph.IndexDefinition{Name: "by_day", LabelsOrTypes: []string{"P"}, Properties: []string{"day"}}); err != nil {
 		t.Fatal(err)
 	}
@@ -494,10 +494,10 @@ func TestReadSet_NamesWhatDiffers(t *testing.T) {
 		"a label that nothing had":    {func(g *graph.Graph) { g.Label("Ghost") }, func(d *graph.Draft) error { _, err := d.CreateNode([]string{"Ghost"}, nil); return err }, "the label `Ghost`, which did not exist"},
 		"a name that stays unknown":   {func(g *graph.Graph) { g.Label("Ghost") }, person(1), ""},
 	} {
-		reader := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 9}, graph.DraftLimits{})
+		reader := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 9}, graph.DraftLimits{})
 		reads := reader.Track()
 		c.read(reader.Graph())
-		second := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+		second := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 		if err := c.change(second); err != nil {
 			t.Fatal(err)
 		}
@@ -509,7 +509,7 @@ func TestReadSet_NamesWhatDiffers(t *testing.T) {
 
 // TestReadSet_Supernode reads one type of a node whose relationships are in trees.
 func TestReadSet_Supernode(t *testing.T) {
-	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for range 3 {
 		if _, err := first.CreateNode(nil, nil); err != nil {
 			t.Fatal(err)
@@ -548,12 +548,12 @@ func TestReadSet_Supernode(t *testing.T) {
 			}
 		}, false},
 	} {
-		reader := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 9}, graph.DraftLimits{})
+		reader := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 9}, graph.DraftLimits{})
 		set := reader.Track()
 		for e := reader.Graph().Expand(0, graph.Outgoing, []graph.Type{a}); e.Next(); {
 			_ = e.Other()
 		}
-		second := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+		second := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 		c.change(second)
 		if got := set.Difference(base, second.Graph()) == ""; got != c.unchanged {
 			t.Errorf("%s: unchanged is %v, want %v", c.name, got, c.unchanged)

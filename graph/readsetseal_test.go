@@ -41,7 +41,7 @@ next:
 		base, p := rebaseBase(t, r)
 		newest := base
 		write := func() {
-			between := graph.NewDraft(newest, graph.Stamp{Term: 1, Sequence: newest.Stamp().Sequence + 1}, graph.DraftLimits{})
+			between := graph.NewDraft(newest, graph.VersionID{Term: 1, Sequence: newest.Stamp().Sequence + 1}, graph.DraftLimits{})
 			run(t, p, between, 1)
 			newest = between.Graph()
 		}
@@ -97,7 +97,7 @@ func TestReadSet_BetweenIgnoresOtherRelationships(t *testing.T) {
 		from, to int
 		differs  bool
 	}{{0, 1, true}, {1, 0, false}, {0, 2, false}, {2, 1, false}} {
-		reader, writer := onto(base, 2), graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 3}, graph.DraftLimits{})
+		reader, writer := onto(base, 2), graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 3}, graph.DraftLimits{})
 		set := reader.Track()
 		reader.Graph().Between(nodes[0], nodes[1], graph.Outgoing, nil).Degree(nodes[0], graph.Outgoing, nil)
 		if _, err := writer.CreateRelationship("R", nodes[one.from], nodes[one.to], nil); err != nil {

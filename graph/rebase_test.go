@@ -119,7 +119,7 @@ func TestRebase_IsTheSerialRun(t *testing.T) {
 		set := transaction.Track()
 		answers := play(transaction, statements)
 
-		between := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+		between := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 		run(t, p, between, 1+r.IntN(2))
 		newest := between.Graph()
 		if set.Difference(base, newest) != "" {
@@ -154,7 +154,7 @@ func TestRebase_IsTheSerialRun(t *testing.T) {
 func rebaseBase(t *testing.T, r *rand.Rand) (*graph.Graph, *program) {
 	t.Helper()
 	p := &program{choose: r.IntN, model: newModel()}
-	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	if _, err := first.CreateIndex(graph.IndexDefinition{Name: "by_age", LabelsOrTypes: []string{"Person"}, Properties: []string{"age"}}); err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +167,7 @@ func rebaseBase(t *testing.T, r *rand.Rand) (*graph.Graph, *program) {
 
 // onto returns a draft whose ids nobody else uses.
 func onto(base *graph.Graph, sequence uint64) *graph.Draft {
-	d := graph.NewDraft(base, graph.Stamp{Term: 1, Sequence: sequence}, graph.DraftLimits{})
+	d := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: sequence}, graph.DraftLimits{})
 	d.UseIDs(1000, 1000)
 	return d
 }

@@ -61,7 +61,7 @@ func TestRebase_EitherWayIsTheReplay(t *testing.T) {
 }
 
 func writeBeside(t *testing.T, r *rand.Rand, p *program, on *graph.Graph) *graph.Graph {
-	d := graph.NewDraft(on, graph.Stamp{Term: 1, Sequence: on.Stamp().Sequence + 1}, graph.DraftLimits{})
+	d := graph.NewDraft(on, graph.VersionID{Term: 1, Sequence: on.Stamp().Sequence + 1}, graph.DraftLimits{})
 	run(t, p, d, 1+r.IntN(3))
 	if err := d.FreeUnusedNames(); err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestRebase_ReplaysInLinearTime(t *testing.T) {
 	transaction.AllowRebase()
 	transaction.UseIDs(2*statements, 0)
 	for i := range uint64(statements) {
-		other := graph.NewDraft(newest, graph.Stamp{Term: 1, Sequence: i + 1}, graph.DraftLimits{})
+		other := graph.NewDraft(newest, graph.VersionID{Term: 1, Sequence: i + 1}, graph.DraftLimits{})
 		_, theirs := other.CreateNode([]string{"Item"}, nil)
 		_, own := transaction.CreateNode([]string{"Item"}, nil)
 		newest = other.Graph()
@@ -110,7 +110,7 @@ func TestRebase_RefusesAnEntityWhoseWritesCancelOut(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	first := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	first := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	must(first.CreateNode(nil, nil))
 	must(first.CreateRelationship("R", 0, 0, nil))
 	for name, set := range map[string]func(*graph.Draft, value.Value) (bool, error){

@@ -211,7 +211,7 @@ func TestConstraint_AgainstBruteForce(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 11))
 		stored, version := disk.database(), graph.Empty()
 		for sequence := range uint64(12) {
-			p := &constraintProgram{r, graph.NewDraft(version, graph.Stamp{Term: 1, Sequence: sequence + 1}, graph.DraftLimits{})}
+			p := &constraintProgram{r, graph.NewDraft(version, graph.VersionID{Term: 1, Sequence: sequence + 1}, graph.DraftLimits{})}
 			saved := p.d.Savepoint()
 			failed := false
 			for range 1 + r.IntN(8) {

@@ -236,7 +236,7 @@ func DropRole(d *Draft, name string) error { return SetState(d, rolePrefix+name,
 
 // PauseChangedRoles returns the changes that pause each role of a database which is not active, with equal rules, in the database that
 // it replaces, and resume the others. They may have no operations. incoming is the state of the version with the stamp base, which they keep.
-func PauseChangedRoles(base Stamp, incoming, replaced State) (Changes, error) {
+func PauseChangedRoles(base VersionID, incoming, replaced State) (Changes, error) {
 	empty := Empty().Advanced(base, 0, 0)
 	d := NewDraft(empty, base, DraftLimits{})
 	for name, record := range RolesIn(incoming) {

@@ -12,7 +12,7 @@ import (
 
 func newDraft(t testing.TB) *graph.Draft {
 	t.Helper()
-	return graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	return graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 }
 
 func mustNode(t testing.TB, d *graph.Draft, labels []string, pairs ...any) graph.NodeID {

@@ -18,7 +18,7 @@ func numberedIndex(label, key int) IndexDefinition {
 }
 
 func draftAfter(g *Graph) *Draft {
-	return NewDraft(g, Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, DraftLimits{})
+	return NewDraft(g, VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, DraftLimits{})
 }
 
 func createNumbered(t *testing.T, d *Draft, key int, labels ...string) {

@@ -15,7 +15,7 @@ func vectorIndexWith(t *testing.T, settings string) (*graph.Draft, graph.IndexDe
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	x, err := d.CreateIndex(graph.IndexDefinition{Kind: graph.VectorIndex, LabelsOrTypes: []string{"D"}, Properties: []string{"v"}, Settings: given.Map()})
 	return d, x, err
 }

@@ -189,7 +189,7 @@ func TestSparseIDs_MatchTheirModel(t *testing.T) {
 
 // TestColumns_SeeAWriteBelowABranchThatIsGone: the page moves down, is written there, and moves up again.
 func TestColumns_SeeAWriteBelowABranchThatIsGone(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{}, wide)
 	create := func(label string, first, count uint64) {
 		d.UseIDs(first, 0)
 		for range count {

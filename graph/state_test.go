@@ -38,7 +38,7 @@ func TestState_IsTheSameInMemoryOnDiskAndInACopy(t *testing.T) {
 		g, records, want := Empty(), recordMap{}, map[string]string{}
 		for i, change := range []string{"a=1", "b=2", "a=3", "ab=c", "b=", "a=", "ab="} {
 			name, text, _ := strings.Cut(change, "=")
-			d := NewDraft(g, Stamp{Term: 1, Sequence: uint64(i + 1)}, DraftLimits{})
+			d := NewDraft(g, VersionID{Term: 1, Sequence: uint64(i + 1)}, DraftLimits{})
 			if err := SetState(d, name, text); err != nil {
 				t.Fatal(err)
 			}
@@ -76,7 +76,7 @@ func TestState_HasAFrozenDigestAndABound(t *testing.T) {
 	if got := (State{}).With("name", "text").Digest().String(); got != "97a0a815353cd62ad99e92f6832daf15" {
 		t.Errorf("got the digest %s", got)
 	}
-	d := NewDraft(Empty(), Stamp{Sequence: 1}, DraftLimits{})
+	d := NewDraft(Empty(), VersionID{Sequence: 1}, DraftLimits{})
 	if err := SetState(d, "a", strings.Repeat("x", MaxStateBytes)); !errors.As(err, new(*LimitError)) || !d.Empty() {
 		t.Errorf("beyond the bound: got %v", err)
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 func nextDraft(g *graph.Graph, limits graph.DraftLimits) *graph.Draft {
-	return graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, limits)
+	return graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, limits)
 }
 
 // checked returns a function that takes a result and fails the test for its error.

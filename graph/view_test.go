@@ -92,7 +92,7 @@ func roleOf(privileges ...graph.Privilege) graph.Role {
 }
 
 func TestView_TakesNoHistoryFromItsSource(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide)
 	must(d.CreateNode([]string{"Sealed", "Z"}, nil))
 	visible := must(d.CreateNode([]string{"A", "Z"}, nil))
 	last := must(d.CreateNode([]string{"Sealed"}, nil))
@@ -143,7 +143,7 @@ func TestRole_HasOneRecordForEqualRules(t *testing.T) {
 }
 
 func withRoles(g *graph.Graph, roles ...graph.Role) *graph.Graph {
-	d := graph.NewDraft(g, graph.Stamp{Sequence: g.Stamp().Sequence + 1}, wide)
+	d := graph.NewDraft(g, graph.VersionID{Sequence: g.Stamp().Sequence + 1}, wide)
 	for _, role := range roles {
 		must(0, graph.SetRole(d, role))
 	}
@@ -190,7 +190,7 @@ func TestRole_DoesNotOverwriteAConcurrentChange(t *testing.T) {
 		d := graph.NewDraft(base, base.Stamp(), wide)
 		d.AllowRebase()
 		must(0, graph.SetRole(d, roleOf(grantAll(graph.NodeEntity))))
-		committed := graph.NewDraft(later, graph.Stamp{Sequence: 9}, wide).Continue(d.Freeze())
+		committed := graph.NewDraft(later, graph.VersionID{Sequence: 9}, wide).Continue(d.Freeze())
 		_, moved := d.Rebase(later)
 		if !errors.Is(committed, want) || !errors.Is(moved, want) {
 			t.Errorf("got %v, want %v", cmp.Or(committed, moved), want)

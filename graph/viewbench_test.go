@@ -26,7 +26,7 @@ func BenchmarkView_Build(b *testing.B) {
 func BenchmarkView_CatchUp(b *testing.B) {
 	source := social(b, 100_000, 3)
 	view := must(graph.NewView(source, withoutAges, unpaced))
-	d := graph.NewDraft(source, graph.Stamp{Sequence: 2}, wide)
+	d := graph.NewDraft(source, graph.VersionID{Sequence: 2}, wide)
 	must(d.SetNodeProperty(500, "name", value.String("another name")))
 	must(d.CreateRelationship("KNOWS", 7, 70_000, nil))
 	for b.Loop() {
@@ -36,7 +36,7 @@ func BenchmarkView_CatchUp(b *testing.B) {
 
 // library returns documents of 100 words, with vectors of some dimensions unless that is 0. The owners take turns.
 func library(users, each, dimensions int) *graph.Graph {
-	d, random := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, wide), rand.New(rand.NewPCG(1, 1))
+	d, random := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, wide), rand.New(rand.NewPCG(1, 1))
 	words := rand.NewZipf(random, 1.1, 2, 30_000)
 	for kind, property := range map[graph.IndexKind]string{graph.RangeIndex: "owner", graph.FulltextIndex: "text", graph.VectorIndex: "embedding"} {
 		must(d.CreateIndex(graph.IndexDefinition{Name: property, Kind: kind, LabelsOrTypes: []string{"Doc"}, Properties: []string{property}}))

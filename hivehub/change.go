@@ -107,7 +107,7 @@ type KeyRow struct {
 	KeyID, UserID, Name                   string
 	Kind                                  tenancy.KeyKind
 	SecretSHA256                          tenancy.SecretHash
-	Functions                             tenancy.FunctionSet
+	Functions                             tenancy.PermissionSet
 	CreatedAtMs, ExpiresAtMs, RevokedAtMs int64
 }
 
@@ -116,7 +116,7 @@ var ErrKeyChangedHands = errors.New("hivehub: the key id is known with another o
 
 // rowOfKey converts a checked key.
 func rowOfKey(k *Key) KeyRow {
-	functions, _ := tenancy.FunctionSetOf(k.AllowedFunctions) // already checked; on an error, the set allows nothing
+	functions, _ := tenancy.PermissionSetOf(k.AllowedFunctions) // already checked; on an error, the set allows nothing
 	return KeyRow{
 		KeyID: k.KeyID, UserID: k.UserID, Name: k.Name, Kind: tenancy.KeyKind(k.Environment), SecretSHA256: k.SecretSHA256,
 		Functions: functions, CreatedAtMs: unixMs(&k.CreatedAt), ExpiresAtMs: unixMs(k.ExpiresAt), RevokedAtMs: unixMs(k.RevokedAt),

@@ -102,7 +102,7 @@ func (k *Key) check() error {
 	if k.SecretSHA256 == (tenancy.SecretHash{}) {
 		return errors.New("secret_sha256 is missing")
 	}
-	if _, err := tenancy.FunctionSetOf(k.AllowedFunctions); err != nil {
+	if _, err := tenancy.PermissionSetOf(k.AllowedFunctions); err != nil {
 		return err
 	}
 	for _, at := range []int64{unixMs(&k.CreatedAt), unixMs(k.ExpiresAt), unixMs(k.RevokedAt)} {

@@ -196,7 +196,7 @@ func TestReconciler_LogsFewInvalidRows(t *testing.T) {
 }
 
 func TestKey_InvalidKeys(t *testing.T) {
-	many := `["` + strings.Repeat(`x","`, 3) + strings.Repeat("y", tenancy.MaxFunctionName+1) + `"]`
+	many := `["` + strings.Repeat(`x","`, 3) + strings.Repeat("y", tenancy.MaxPermissionName+1) + `"]`
 	for name, change := range map[string]*strings.Replacer{
 		"no key id":       strings.NewReplacer(keyID, "x"),
 		"no user":         strings.NewReplacer(`"u1"`, `""`),

@@ -34,14 +34,14 @@ func ParsePermissions(names []string) ([]Permission, error) {
 }
 
 // PermissionOf returns the permission at the hub that grants a permission of a tenant.
-func PermissionOf(f tenancy.Function) Permission {
+func PermissionOf(f tenancy.Permission) Permission {
 	switch f {
-	case tenancy.FunctionDatabaseWrite, tenancy.FunctionMCPDeleteNode, tenancy.FunctionMCPDeleteEntities,
-		tenancy.FunctionMCPDeleteObservations, tenancy.FunctionMCPDeleteRelations, tenancy.FunctionMCPForget:
+	case tenancy.PermissionDatabaseWrite, tenancy.PermissionMCPDeleteNode, tenancy.PermissionMCPDeleteEntities,
+		tenancy.PermissionMCPDeleteObservations, tenancy.PermissionMCPDeleteRelations, tenancy.PermissionMCPForget:
 		return PermissionDelete
-	case tenancy.FunctionAuditRead, tenancy.FunctionKeyDerive, tenancy.FunctionMCPLimitScopes:
+	case tenancy.PermissionAuditRead, tenancy.PermissionKeyDerive, tenancy.PermissionMCPLimitScopes:
 		return PermissionAdmin
-	case tenancy.FunctionMCPExecuteCypher: // it writes if its query does
+	case tenancy.PermissionMCPExecuteCypher: // it writes if its query does
 		return PermissionWrite
 	}
 	if f.Writes() {
@@ -51,23 +51,23 @@ func PermissionOf(f tenancy.Function) Permission {
 }
 
 // functionSets has the result of Functions for each subset of the permissions, with a bit for each in the SDK's order.
-var functionSets = func() (sets [1 << 4]tenancy.FunctionSet) {
+var functionSets = func() (sets [1 << 4]tenancy.PermissionSet) {
 	for subset := range sets {
 		var names []string
-		for _, f := range tenancy.Functions() {
+		for _, f := range tenancy.Permissions() {
 			granted := subset&(1<<slices.Index(Permissions(), PermissionOf(f))) != 0
-			if granted && tenancy.EveryFunction().Allows(tenancy.RoleTenant, f) {
+			if granted && tenancy.EveryPermission().Allows(tenancy.RoleTenant, f) {
 				names = append(names, f.Name())
 			}
 		}
-		sets[subset], _ = tenancy.OnlyFunctions(names...) // the names are our own
+		sets[subset], _ = tenancy.OnlyPermissions(names...) // the names are our own
 	}
-	sets[len(sets)-1] = tenancy.EveryFunction()
+	sets[len(sets)-1] = tenancy.EveryPermission()
 	return sets
 }()
 
 // Functions returns the permissions of a tenant that the key has. A permission that the SDK does not have grants nothing.
-func (k *AccessKey) Functions() tenancy.FunctionSet {
+func (k *AccessKey) Functions() tenancy.PermissionSet {
 	subset := 0
 	for bit, permission := range Permissions() {
 		if slices.Contains(k.Permissions, permission) {

@@ -65,7 +65,7 @@ type ValidatedKey struct {
 	UserID string
 	// HubID is the hub's id of the key.
 	HubID     string
-	Functions tenancy.FunctionSet
+	Functions tenancy.PermissionSet
 	// ValidatedAtMs is before the hub was asked. ExpiresAtMs is the end that the hub named, 0 for none.
 	ValidatedAtMs, ExpiresAtMs int64
 }
@@ -89,7 +89,7 @@ type Update struct {
 type KeyUpdate struct {
 	// KeyID is the id in the cluster.
 	KeyID       string
-	Functions   tenancy.FunctionSet
+	Functions   tenancy.PermissionSet
 	ExpiresAtMs int64
 	Revoked     bool
 }

@@ -51,7 +51,7 @@ func (a *queryResult) foundNothing() bool {
 }
 
 // cypherTools are the functions whose keys can read all that a note may tell.
-var cypherTools = []tenancy.Function{tenancy.FunctionMCPReadCypher, tenancy.FunctionMCPWriteCypher, tenancy.FunctionMCPExecuteCypher}
+var cypherTools = []tenancy.Permission{tenancy.PermissionMCPReadCypher, tenancy.PermissionMCPWriteCypher, tenancy.PermissionMCPExecuteCypher}
 
 // explainEmpty notes why a query may have found nothing. The query has succeeded, whatever becomes of this.
 func (w *work) explainEmpty(a arguments, out *queryResult, text string, parameters *value.Map) {

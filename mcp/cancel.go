@@ -43,7 +43,7 @@ func (w *work) cancelID(statement string) string {
 
 // Cancel terminates the replacement that a message cancels, if it is such a message. It goes on if its own client leaves. Serve calls it;
 // a server calls it for a message that it refuses.
-func (d *Door) Cancel(ctx context.Context, p tenancy.Principal, body []byte) error {
+func (d *Handler) Cancel(ctx context.Context, p tenancy.Principal, body []byte) error {
 	if len(body) >= largeBody || !bytes.Contains(body, []byte("cancelled")) {
 		return nil
 	}

@@ -18,12 +18,12 @@ var (
 // copyTools are the rows of the table for checkpoints. They need the permissions of their statements, and none of their own.
 var copyTools = []tool{
 	{
-		access{"copy_database", tenancy.FunctionDatabaseWrite, []tenancy.Function{tenancy.FunctionDataExport}}, "Copy a database",
+		access{"copy_database", tenancy.PermissionDatabaseWrite, []tenancy.Permission{tenancy.PermissionDataExport}}, "Copy a database",
 		"Create a new database as a copy of another, for example as a checkpoint before risky changes. The copy counts against the quotas.",
 		adding.inOneStatement(), copyFields, answerCopy, copyWith("CREATE DATABASE $name AS COPY OF $source"),
 	},
 	{
-		access{"replace_database", tenancy.FunctionDatabaseWrite, []tenancy.Function{tenancy.FunctionDataExport, tenancy.FunctionCypherWrite, tenancy.FunctionSchemaWrite}},
+		access{"replace_database", tenancy.PermissionDatabaseWrite, []tenancy.Permission{tenancy.PermissionDataExport, tenancy.PermissionCypherWrite, tenancy.PermissionSchemaWrite}},
 		"Replace a database",
 		"Replace all data of a database with a copy of another, to go back to a checkpoint or to renew one. Everything in the database `name` is discarded. " +
 			"If the outcome is unknown, wait while SHOW TRANSACTIONS lists it, and look at the data before you write or call this again.",

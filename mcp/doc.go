@@ -2,8 +2,8 @@
 //
 // A walk:
 //
-//	Door.Serve       handles one HTTP request through the SDK; there are no sessions. api/rest has authenticated and admitted
-//	                 it, and counts, times and audits it with what Caller.Told reports (api/frontend/lifecycle)
+//	Handler.Serve       handles one HTTP request through the SDK; there are no sessions. api/rest has authenticated and admitted
+//	                 it, and counts, times and audits it with what Caller.Report reports (api/frontend/lifecycle)
 //	gate             hides the tools that the key may not call; a profile shortens the list further
 //	table            the tools, one row each: function, description, hints, arguments, result, implementation
 //	arguments        parses arguments and checks them against the row's fields

@@ -63,7 +63,7 @@ func embedderRefusal(name string, err error) *apierror.Error {
 	return refused
 }
 
-func (d *Door) embedder(name string) (embedding.Service, error) {
+func (d *Handler) embedder(name string) (embedding.Service, error) {
 	var names []string
 	for _, s := range d.embedders {
 		if s.Name == name {

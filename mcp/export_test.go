@@ -26,8 +26,8 @@ func Profiles() map[string][]string {
 	return tools
 }
 
-func (d *Door) SetProgressEvery(every time.Duration) { d.progressEvery = every }
+func (d *Handler) SetProgressEvery(every time.Duration) { d.progressEvery = every }
 
-func (d *Door) PanicAtAuthorization(with any) {
-	d.granted = func(tenancy.Principal, string, string) (tenancy.Function, bool) { panic(with) }
+func (d *Handler) PanicAtAuthorization(with any) {
+	d.granted = func(tenancy.Principal, string, string) (tenancy.Permission, bool) { panic(with) }
 }

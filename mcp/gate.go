@@ -16,7 +16,7 @@ import (
 
 // gate wraps all methods. A caller lists and calls only what its functions allow; anything else looks as if it did not
 // exist, unless a further OAuth scope would allow it.
-func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
+func (d *Handler) gate(next mcp.MethodHandler) mcp.MethodHandler {
 	return func(ctx context.Context, method string, request mcp.Request) (answer mcp.Result, err error) {
 		c, err := callerOf(ctx)
 		if err != nil {
@@ -26,7 +26,7 @@ func (d *Door) gate(next mcp.MethodHandler) mcp.MethodHandler {
 		defer func() {
 			if thrown := recover(); thrown != nil {
 				d.logger.Error("panic in a tool", "method", method, "panic", thrown, "stack", string(debug.Stack()))
-				c.Told.Refused = apierror.New(apierror.Internal, "%s", apierror.InternalDetail)
+				c.Report.Refused = apierror.New(apierror.Internal, "%s", apierror.InternalDetail)
 				answer, err = nil, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: "internal error"}
 			}
 		}()
@@ -53,7 +53,7 @@ const (
 )
 
 // granted returns the function that an item needs, and whether the caller may know about the item.
-func granted(p tenancy.Principal, what, name string) (f tenancy.Function, may bool) {
+func granted(p tenancy.Principal, what, name string) (f tenancy.Permission, may bool) {
 	switch what {
 	case toolItem:
 		if t, found := lookup(name); found {
@@ -72,7 +72,7 @@ func granted(p tenancy.Principal, what, name string) (f tenancy.Function, may bo
 }
 
 // refuseUnknown returns an error for an item that does not exist for the caller.
-func (d *Door) refuseUnknown(c caller, request mcp.Request) error {
+func (d *Handler) refuseUnknown(c caller, request mcp.Request) error {
 	var what, name string
 	switch r := request.(type) {
 	case *mcp.CallToolRequest:
@@ -85,11 +85,11 @@ func (d *Door) refuseUnknown(c caller, request mcp.Request) error {
 		return nil
 	}
 	f, may := d.granted(c.Principal, what, name)
-	c.Told.Function = f
+	c.Report.Function = f
 	if may && !c.outsideScope(what, name) {
 		return nil
 	}
-	c.Told.Refused = notGranted
+	c.Report.Refused = notGranted
 	if !c.outsideScope(what, name) && api.OAuthLacksScope(c.Principal, f) { // clients ask for more only after HTTP's 403
 		refused := apierror.New(apierror.FunctionNotAllowed, "The access token lacks the permission %s", f.Name())
 		refused.Function = f.Name()
@@ -102,7 +102,7 @@ func (d *Door) refuseUnknown(c caller, request mcp.Request) error {
 }
 
 // hide removes items from a listing that do not exist for the caller, and applies its profile.
-func (d *Door) hide(c caller, answer mcp.Result) {
+func (d *Handler) hide(c caller, answer mcp.Result) {
 	hidden := func(what, name string) bool {
 		_, may := d.granted(c.Principal, what, name)
 		return !may || c.outsideScope(what, name)

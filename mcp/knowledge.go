@@ -156,7 +156,7 @@ func (a arguments) paging() memory.Paging {
 }
 
 func (w *work) graphResult(page memory.Page, err error) (*result, error) {
-	w.Told.Rows = int64(len(page.Entities) + len(page.Relations))
+	w.Report.Rows = int64(len(page.Entities) + len(page.Relations))
 	return answered(page, err)
 }
 

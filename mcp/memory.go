@@ -80,7 +80,7 @@ func recall(w *work, a arguments) (*result, error) {
 		return nil, r.err
 	}
 	answer, err := w.memory(a).Recall(q)
-	w.Told.Rows = int64(len(answer.Facts))
+	w.Report.Rows = int64(len(answer.Facts))
 	return answered(answer, err)
 }
 

@@ -61,7 +61,7 @@ var (
 // memoryTools are the rows of the table for the memory with sources and times.
 var memoryTools = []tool{
 	{
-		own(tenancy.FunctionMCPRemember), "Remember",
+		own(tenancy.PermissionMCPRemember), "Remember",
 		"Store any number of facts. Entities are matched by exact name or alias, or created; a known fact is not stored twice. A fact that ends is kept as history. " +
 			"Times are ISO 8601: a year, month, day or moment. The answer says what changed, and which names may be the same.",
 		adding, []field{
@@ -88,7 +88,7 @@ var memoryTools = []tool{
 		}, remember,
 	},
 	{
-		own(tenancy.FunctionMCPRecall), "Recall",
+		own(tenancy.PermissionMCPRecall), "Recall",
 		"Find the facts that best match a question, with their sources, times and surroundings. Letter case, accents and small typing errors do not matter.",
 		reading, []field{
 			{name: "query", kind: factText, description: "A question, a name or some words. Without one: the latest facts."},
@@ -108,7 +108,7 @@ var memoryTools = []tool{
 		}, recall,
 	},
 	{
-		own(tenancy.FunctionMCPForget), "Forget",
+		own(tenancy.PermissionMCPForget), "Forget",
 		"Erase for good, with history: entities with their facts, facts, an episode or a span of time. Several conditions narrow each other. " +
 			"For a fact that merely ended, use remember.",
 		removing, []field{
@@ -127,7 +127,7 @@ var memoryTools = []tool{
 		}, []field{{name: "deleted", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, forget,
 	},
 	{
-		own(tenancy.FunctionMCPMergeEntities), "Merge entities",
+		own(tenancy.PermissionMCPMergeEntities), "Merge entities",
 		"Make one entity of several that are the same. It gets all their facts, and their names as aliases.",
 		replacing, []field{
 			{name: "into", kind: memoryName, required: true, description: "The entity that stays."},
@@ -137,7 +137,7 @@ var memoryTools = []tool{
 		}, []field{{name: "merged", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, mergeEntities,
 	},
 	{
-		own(tenancy.FunctionMCPConnect), "Connect",
+		own(tenancy.PermissionMCPConnect), "Connect",
 		"Show the shortest chains of relations between two entities.",
 		reading, []field{
 			{name: "a", kind: memoryName, required: true, description: "A name."},

@@ -17,7 +17,7 @@ func hasProgressToken(body []byte) bool { return bytes.Contains(body, []byte(`"p
 const progressEvery = 5 * time.Second
 
 // reportProgress sends progress notifications, if the client asked for them, until end is called.
-func (d *Door) reportProgress(ctx context.Context, request *mcp.CallToolRequest) (end func()) {
+func (d *Handler) reportProgress(ctx context.Context, request *mcp.CallToolRequest) (end func()) {
 	token := request.Params.GetProgressToken()
 	if token == nil {
 		return func() {}

@@ -14,7 +14,7 @@ import (
 
 // A client gets progress notifications until its call ends, in both protocol versions.
 func TestProgress_NotificationsWhileACallRuns(t *testing.T) {
-	w := newWorldWith(t, apitest.Options{MCP: func(d *mcp.Door) { d.SetProgressEvery(10 * time.Millisecond) }})
+	w := newWorldWith(t, apitest.Options{MCP: func(d *mcp.Handler) { d.SetProgressEvery(10 * time.Millisecond) }})
 	const endless = "UNWIND range(1, 100000) AS a UNWIND range(1, 100000) AS b WITH a, b WHERE a + b < 0 RETURN count(*) AS n"
 	for _, version := range []string{"2025-11-25", "2026-07-28"} {
 		var received atomic.Int32

@@ -31,14 +31,14 @@ var (
 // database returns the database that the call or its URL names, and notes that for the audit record.
 func (w *work) database(a arguments) string {
 	name := cmp.Or(a.text("database"), w.connected)
-	w.Told.Database = w.Principal.Binding().Resolve(name)
+	w.Report.Database = w.Principal.Binding().Resolve(name)
 	return name
 }
 
 // checkDatabase refuses a call that would use another database than its URL names. A copy may have it as its source or its target.
 func (c caller) checkDatabase(t *tool, a arguments) error {
 	named := []string{a.text(fieldDatabase.name)}
-	if t.function == tenancy.FunctionDatabaseWrite {
+	if t.function == tenancy.PermissionDatabaseWrite {
 		named = []string{strings.ToLower(a.text("name")), strings.ToLower(a.text("copy_of"))}
 	}
 	if c.database == "" || slices.ContainsFunc(named, func(name string) bool {
@@ -54,9 +54,9 @@ func (w *work) request(a arguments) statement.Request {
 	w.requests++
 	return statement.Request{
 		Principal: w.Principal, Function: w.function, ReadOnly: w.reads,
-		Database: w.database(a), DatabaseIsFixed: w.connected != "", Target: &w.Told.Database, Bookmark: a.text("bookmark"),
+		Database: w.database(a), DatabaseIsFixed: w.connected != "", Target: &w.Report.Database, Bookmark: a.text("bookmark"),
 		Timeout: time.Duration(a.integer("timeout_ms", 0)) * time.Millisecond,
-		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Told.Charge, Paid: w.requests > 1, RequestID: w.RequestID, TraceID: w.TraceID,
+		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Report.Charge, Paid: w.requests > 1, RequestID: w.RequestID, TraceID: w.TraceID,
 		Load: w.Load,
 	}
 }
@@ -69,7 +69,7 @@ func (w *work) execute(a arguments, text string, parameters *value.Map, limit in
 // executeOnce is execute under an idempotency key, which may be "".
 func (w *work) executeOnce(a arguments, key, text string, parameters *value.Map, limit int) (*queryResult, error) {
 	out := &queryResult{rowSink: rowSink{limit: limit, stopsEarly: w.reads, embeddings: a.flag(fieldEmbeddings.name)}, notes: w.notes}
-	w.Told.Rows = 0 // none yet
+	w.Report.Rows = 0 // none yet
 	request := w.request(a)
 	request.Query, request.Parameters = text, parameters
 	request.IdempotencyKey = key
@@ -81,7 +81,7 @@ func (w *work) executeOnce(a arguments, key, text string, parameters *value.Map,
 	if out.summary = summary; out.omitted {
 		out.notes = append(out.notes, embeddingsOmitted)
 	}
-	w.Told.Rows = int64(summary.Rows)
+	w.Report.Rows = int64(summary.Rows)
 	return out, nil
 }
 

@@ -17,18 +17,18 @@ import (
 // resource is the result of a tool without arguments, with the same function and cost.
 type resource struct {
 	uri, name, title, description string
-	function                      tenancy.Function
+	function                      tenancy.Permission
 	read                          func(*work, arguments) (*result, error)
 }
 
 var resources = []resource{
 	{
 		"nexus://schema", "schema", "Schema of the default database", "Labels, relationship types, properties, patterns, indexes and constraints, as get_schema returns them.",
-		tenancy.FunctionMCPGetSchema, getSchema,
+		tenancy.PermissionMCPGetSchema, getSchema,
 	},
 	{
 		"nexus://stats", "stats", "Counts of the default database", "Exact counts of nodes, relationships, labels and types, as get_stats returns them.",
-		tenancy.FunctionMCPGetStats, getStats,
+		tenancy.PermissionMCPGetStats, getStats,
 	},
 }
 
@@ -40,7 +40,7 @@ func lookupResource(uri string) (*resource, bool) {
 	return &resources[i], true
 }
 
-func (d *Door) addResources(s *mcp.Server) {
+func (d *Handler) addResources(s *mcp.Server) {
 	for i := range resources {
 		r := &resources[i]
 		s.AddResource(&mcp.Resource{URI: r.uri, Name: r.name, Title: r.title, Description: r.description, MIMEType: "application/json"},
@@ -55,16 +55,16 @@ func (d *Door) addResources(s *mcp.Server) {
 }
 
 // runResource runs a tool for a resource or prompt. Its errors are JSON-RPC errors.
-func (d *Door) runResource(ctx context.Context, f tenancy.Function, run func(*work, arguments) (*result, error)) ([]byte, error) {
+func (d *Handler) runResource(ctx context.Context, f tenancy.Permission, run func(*work, arguments) (*result, error)) ([]byte, error) {
 	c, err := callerOf(ctx)
 	if err != nil {
 		return nil, err
 	}
 	ctx, end := c.withTimeout(ctx)
 	defer end()
-	result, err := run(&work{connected: c.database, Door: d, Caller: c.Caller, context: ctx, function: f, reads: true}, arguments{})
+	result, err := run(&work{connected: c.database, Handler: d, Caller: c.Caller, context: ctx, function: f, reads: true}, arguments{})
 	if err != nil {
-		c.Told.Refused = asRefusal(err)
+		c.Report.Refused = asRefusal(err)
 		return nil, protocolError(err)
 	}
 	return result.data, nil
@@ -86,7 +86,7 @@ var cypherPrompt = mcp.Prompt{
 	Arguments:   []*mcp.PromptArgument{{Name: "question", Description: "The question to answer.", Required: false}},
 }
 
-var cypherPromptFunction = tenancy.FunctionMCPGetSchema
+var cypherPromptFunction = tenancy.PermissionMCPGetSchema
 
 const cypherPromptText = `Write one Cypher query that answers a question about a property graph.
 
@@ -104,7 +104,7 @@ Schema (JSON):
 // maxQuestion is the maximum length of the prompt's question, in bytes.
 const maxQuestion = 16 << 10
 
-func (d *Door) addPrompts(s *mcp.Server) {
+func (d *Handler) addPrompts(s *mcp.Server) {
 	s.AddPrompt(&cypherPrompt, func(ctx context.Context, request *mcp.GetPromptRequest) (*mcp.GetPromptResult, error) {
 		question := request.Params.Arguments["question"]
 		if len(question) > maxQuestion {

@@ -24,7 +24,7 @@ var scopeLimitFields = []field{
 // does not have them.
 var scopeTools = []tool{
 	{
-		own(tenancy.FunctionMCPListScopes), "List scopes", "List the scopes of the memory by name, with their sizes and limits.",
+		own(tenancy.PermissionMCPListScopes), "List scopes", "List the scopes of the memory by name, with their sizes and limits.",
 		reading, []field{
 			{name: "cursor", kind: text, description: "The scope at which to begin, such as next_cursor of the page before."},
 			{name: "limit", kind: integer(1, maxRows), description: "Most scopes; by default 100."},
@@ -35,7 +35,7 @@ var scopeTools = []tool{
 		}, listScopes,
 	},
 	{
-		own(tenancy.FunctionMCPLimitScopes), "Limit scopes", "Bound the size of each scope of the memory. Limits that are left out stay as they are.",
+		own(tenancy.PermissionMCPLimitScopes), "Limit scopes", "Bound the size of each scope of the memory. Limits that are left out stay as they are.",
 		replacing, slices.Concat(scopeLimitFields, []field{
 			{name: "only", kind: text, description: "The one scope that gets these limits, in place of those of every scope."},
 			{name: "reset", kind: boolean, description: "First remove the limits that were set."},
@@ -46,7 +46,7 @@ var scopeTools = []tool{
 
 func listScopes(w *work, a arguments) (*result, error) {
 	list, err := w.memory(a).Scopes(memory.Paging{Cursor: a.text("cursor"), Limit: a.limit(listedScopes), Budget: maxAnswerBytes / 2})
-	w.Told.Rows = int64(len(list.Scopes))
+	w.Report.Rows = int64(len(list.Scopes))
 	return answered(list, err)
 }
 

@@ -175,10 +175,10 @@ func addSuitePrompts(s *sdk.Server) {
 }
 
 // AddSuite adds the suite's tools, resources and prompts to the product's.
-func AddSuite(d *Door) {
-	d.granted = func(p tenancy.Principal, what, name string) (tenancy.Function, bool) {
+func AddSuite(d *Handler) {
+	d.granted = func(p tenancy.Principal, what, name string) (tenancy.Permission, bool) {
 		if isSuiteItem(name) {
-			return tenancy.FunctionMCPReadCypher, true
+			return tenancy.PermissionMCPReadCypher, true
 		}
 		return granted(p, what, name)
 	}

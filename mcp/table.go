@@ -36,37 +36,37 @@ var (
 // table lists all tools.
 var table = slices.Concat([]tool{
 	{
-		own(tenancy.FunctionMCPReadCypher), "Read with Cypher",
+		own(tenancy.PermissionMCPReadCypher), "Read with Cypher",
 		"Run a Cypher query that only reads, and return its rows. A query that writes is rejected.",
 		reading, cypherFields, answerRows, runCypher,
 	},
 	{
-		own(tenancy.FunctionMCPWriteCypher), "Write with Cypher",
+		own(tenancy.PermissionMCPWriteCypher), "Write with Cypher",
 		"Run a Cypher query that may create, change or delete data, indexes and constraints. The query is atomic.",
 		changing.inOneStatement(), cypherFields, answerRows, runCypher,
 	},
 	{
-		own(tenancy.FunctionMCPExecuteCypher), "Run Cypher",
+		own(tenancy.PermissionMCPExecuteCypher), "Run Cypher",
 		"Run any Cypher query, and return its rows. Prefer read_cypher for queries that only read.",
 		changing.inOneStatement(), cypherFields, answerRows, runCypher,
 	},
 	{
-		own(tenancy.FunctionMCPGetSchema), "Schema",
+		own(tenancy.PermissionMCPGetSchema), "Schema",
 		"Return the labels, relationship types, their properties with types, the patterns that connect them, indexes and constraints. Start here. Counts are exact; properties and patterns come from a sample.",
 		reading, []field{fieldLines, fieldDatabase}, answerSchema, getSchema,
 	},
 	{
-		own(tenancy.FunctionMCPExplainCypher), "Explain Cypher",
+		own(tenancy.PermissionMCPExplainCypher), "Explain Cypher",
 		"Show the plan of a Cypher query without running it.",
 		reading, []field{fieldQuery, fieldValues, fieldDatabase}, answerPlan, explainCypher,
 	},
 	{
-		own(tenancy.FunctionMCPGetStats), "Counts",
+		own(tenancy.PermissionMCPGetStats), "Counts",
 		"Return exact counts of nodes, relationships, labels and types, and the storage size.",
 		reading, []field{fieldLines, fieldDatabase}, answerStats, getStats,
 	},
 	{
-		own(tenancy.FunctionMCPCreateNode), "Create a node",
+		own(tenancy.PermissionMCPCreateNode), "Create a node",
 		"Create a node with labels and properties, and return it with its id. Use upsert_graph for nodes that may already exist.",
 		adding.inOneStatement(), []field{
 			{name: "labels", kind: names, description: "The labels of the node."},
@@ -74,7 +74,7 @@ var table = slices.Concat([]tool{
 		}, answerNode, createNode,
 	},
 	{
-		own(tenancy.FunctionMCPCreateRelationship), "Create a relationship",
+		own(tenancy.PermissionMCPCreateRelationship), "Create a relationship",
 		"Create a relationship between two existing nodes.",
 		adding.inOneStatement(), []field{
 			fieldFrom, fieldTo,
@@ -83,7 +83,7 @@ var table = slices.Concat([]tool{
 		}, answerRelationship, createRelationship,
 	},
 	{
-		own(tenancy.FunctionMCPUpdateNode), "Change a node",
+		own(tenancy.PermissionMCPUpdateNode), "Change a node",
 		"Set or remove properties and labels of a node. Other properties stay unchanged.",
 		replacing.inOneStatement(), []field{
 			fieldID,
@@ -95,7 +95,7 @@ var table = slices.Concat([]tool{
 		}, answerNode, updateNode,
 	},
 	{
-		own(tenancy.FunctionMCPDeleteNode), "Delete a node",
+		own(tenancy.PermissionMCPDeleteNode), "Delete a node",
 		"Delete a node. A node with relationships is deleted only with detach, which deletes them too.",
 		removing.inOneStatement(), []field{
 			fieldID,
@@ -104,7 +104,7 @@ var table = slices.Concat([]tool{
 		}, answerDeleted, deleteNode,
 	},
 	{
-		own(tenancy.FunctionMCPFindNodes), "Find nodes",
+		own(tenancy.PermissionMCPFindNodes), "Find nodes",
 		"Find nodes that have all the given labels and property values. With text or vector, return the best matches of a full-text index, a vector index or both, the best first.",
 		reading, []field{
 			{name: "labels", kind: names, description: "Labels that the nodes must have; by default any."},
@@ -118,12 +118,12 @@ var table = slices.Concat([]tool{
 		}, answerNodes, findNodes,
 	},
 	{
-		own(tenancy.FunctionMCPGetNeighbors), "Neighbours",
+		own(tenancy.PermissionMCPGetNeighbors), "Neighbours",
 		"List the relationships of a node and the nodes they connect it to.",
 		reading, []field{fieldID, fieldDirection, fieldTypes, fieldLimit, fieldSkip, fieldEmbeddings, fieldDatabase, fieldBookmark}, answerNeighbors, getNeighbors,
 	},
 	{
-		own(tenancy.FunctionMCPFindPath), "Shortest path",
+		own(tenancy.PermissionMCPFindPath), "Shortest path",
 		"Find a shortest path of at most 10 relationships between two nodes. The path is null if there is none.",
 		reading, []field{
 			fieldFrom, fieldTo, fieldDirection, fieldTypes,
@@ -132,7 +132,7 @@ var table = slices.Concat([]tool{
 		}, answerPath, findPath,
 	},
 	{
-		own(tenancy.FunctionMCPUpsertGraph), "Upsert a graph",
+		own(tenancy.PermissionMCPUpsertGraph), "Upsert a graph",
 		"Create or update nodes by natural key, and relationships between them, in one transaction. Missing end nodes of relationships are created. Repeating the call changes nothing.",
 		replacing.inOneStatement(), []field{
 			{name: "nodes", kind: listUpTo(maxUpsert, object(append([]field{}, nodeKey[0], nodeKey[1],
@@ -146,22 +146,22 @@ var table = slices.Concat([]tool{
 		}, answerUpsert, upsertGraph,
 	},
 	{
-		own(tenancy.FunctionMCPListDatabases), "Databases",
+		own(tenancy.PermissionMCPListDatabases), "Databases",
 		"List the databases with their sizes.",
 		reading, []field{fieldLines}, answerDatabases, listDatabases,
 	},
 	{
-		own(tenancy.FunctionMCPCreateEntities), "Create entities",
+		own(tenancy.PermissionMCPCreateEntities), "Create entities",
 		"Create multiple new entities in the knowledge graph. An entity whose name exists gets the new observations, and is returned as merged.",
 		merging, []field{{name: "entities", kind: listOf(openObject(entityFields...)), required: true, description: "The entities."}, fieldUnmarked, fieldLines, fieldScope, fieldDatabase}, answerEntities, createEntities,
 	},
 	{
-		own(tenancy.FunctionMCPCreateRelations), "Create relations",
+		own(tenancy.PermissionMCPCreateRelations), "Create relations",
 		"Create multiple new relations between entities in the knowledge graph. Relations should be in active voice. Further fields are stored as properties. An entity that does not exist can be created later.",
 		merging, []field{fieldRelations, fieldUnmarked, fieldLines, fieldScope, fieldDatabase}, answerRelations, createRelations,
 	},
 	{
-		own(tenancy.FunctionMCPAddObservations), "Add observations",
+		own(tenancy.PermissionMCPAddObservations), "Add observations",
 		"Add new observations to existing entities in the knowledge graph.",
 		merging, []field{
 			{name: "observations", kind: listOf(openObject(
@@ -172,12 +172,12 @@ var table = slices.Concat([]tool{
 		}, answerAdded, addObservations,
 	},
 	{
-		own(tenancy.FunctionMCPDeleteEntities), "Delete entities",
+		own(tenancy.PermissionMCPDeleteEntities), "Delete entities",
 		"Delete entities and their relations from the knowledge graph.",
 		removing, []field{{name: "entityNames", kind: listOf(text), required: true, description: "The names of the entities."}, fieldUnmarked, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteEntities,
 	},
 	{
-		own(tenancy.FunctionMCPDeleteObservations), "Delete observations",
+		own(tenancy.PermissionMCPDeleteObservations), "Delete observations",
 		"Delete observations from entities in the knowledge graph.",
 		removing, []field{
 			{name: "deletions", kind: listOf(openObject(
@@ -188,37 +188,37 @@ var table = slices.Concat([]tool{
 		}, answerDone, deleteObservations,
 	},
 	{
-		own(tenancy.FunctionMCPDeleteRelations), "Delete relations",
+		own(tenancy.PermissionMCPDeleteRelations), "Delete relations",
 		"Delete relations from the knowledge graph.",
 		removing, []field{fieldRelations, fieldUnmarked, fieldLines, fieldScope, fieldDatabase}, answerDone, deleteRelations,
 	},
 	{
-		own(tenancy.FunctionMCPReadGraph), "Read the knowledge graph",
+		own(tenancy.PermissionMCPReadGraph), "Read the knowledge graph",
 		"Read the knowledge graph page by page: entities, each with its current observations and relations.",
 		reading, pageFields, answerGraph, readGraph,
 	},
 	{
-		own(tenancy.FunctionMCPSearchNodes), "Search entities",
+		own(tenancy.PermissionMCPSearchNodes), "Search entities",
 		"Find entities whose name, type or observations contain a text or its words, the best first, with their relations.",
 		reading, with(pageFields, field{name: "query", kind: searchText, required: true, description: "What to search for, ignoring case and accents."}, fieldEmbedding, fieldEmbedder), answerGraph, searchNodes,
 	},
 	{
-		own(tenancy.FunctionMCPOpenNodes), "Open entities",
+		own(tenancy.PermissionMCPOpenNodes), "Open entities",
 		"Read entities by name, with their relations.",
 		reading, with(pageFields, field{name: "names", kind: listOf(text), required: true, description: "The names of the entities."}), answerGraph, openNodes,
 	},
 	{
-		own(tenancy.FunctionMCPClusterStatus), "Cluster status",
+		own(tenancy.PermissionMCPClusterStatus), "Cluster status",
 		"Return the cluster's nodes, its leader, and how many node failures it tolerates. For operators.",
 		reading, []field{}, answerCluster, clusterStatus,
 	},
 	{
-		own(tenancy.FunctionMCPListTenants), "Tenants",
+		own(tenancy.PermissionMCPListTenants), "Tenants",
 		"List the tenants with their plans and limits. For operators.",
 		reading, []field{fieldLimit, fieldSkip}, answerTenants, listTenants,
 	},
 	{
-		own(tenancy.FunctionMCPTenantUsage), "Usage of a tenant",
+		own(tenancy.PermissionMCPTenantUsage), "Usage of a tenant",
 		"Return what a tenant stores, and its limits. For operators.",
 		reading, []field{{name: "tenant_id", kind: text, required: true, description: "The tenant's id."}}, answerUsage, tenantUsage,
 	},

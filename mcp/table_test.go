@@ -122,7 +122,7 @@ func TestTools_Walk(t *testing.T) {
 		cells += w.walk(tool.Name, function)
 	}
 	registered := len(borrowedFunctions)
-	for _, f := range tenancy.Functions() {
+	for _, f := range tenancy.Permissions() {
 		if f.Tool() != "" {
 			registered++
 		}
@@ -163,7 +163,7 @@ func (w *world) walkCopy(tool string, needed []string) (cells int) {
 	return len(needed) + 1
 }
 
-func (w *world) walk(tool string, f tenancy.Function) (cells int) {
+func (w *world) walk(tool string, f tenancy.Permission) (cells int) {
 	w.t.Helper()
 	e, ok := exercises[tool]
 	if !ok {
@@ -175,7 +175,7 @@ func (w *world) walk(tool string, f tenancy.Function) (cells int) {
 	}
 	arguments := w.prepare(e)
 	var others []string
-	for _, o := range tenancy.Functions() {
+	for _, o := range tenancy.Permissions() {
 		if o != f && o.Grantable() && o.Administrative() == f.Administrative() {
 			others = append(others, o.Name())
 		}

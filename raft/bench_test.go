@@ -25,7 +25,7 @@ func BenchmarkPropose(b *testing.B) {
 		}
 		return nil
 	}
-	leader.HandleCall("test.forward", tenancy.FunctionPeerForward, func(ctx context.Context, _ string, request []byte) ([]byte, error) {
+	leader.HandleCall("test.forward", tenancy.PermissionPeerForward, func(ctx context.Context, _ string, request []byte) ([]byte, error) {
 		return nil, propose(ctx, request)
 	})
 	forward := func(ctx context.Context, command []byte) error {

@@ -137,7 +137,7 @@ func (c *harness) fresh(t *testing.T) {
 
 func (c *harness) streams(t *testing.T) {
 	leader, follower := c.leader(), c.follower()
-	leader.HandleStream("test.echo", tenancy.FunctionPeerForward, func(ctx context.Context, from string, stream *peer.ServerStream) error {
+	leader.HandleStream("test.echo", tenancy.PermissionPeerForward, func(ctx context.Context, from string, stream *peer.ServerStream) error {
 		if from != follower.config.NodeID {
 			return peer.Refuse("who", "came as %s", from)
 		}

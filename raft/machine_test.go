@@ -17,7 +17,7 @@ import (
 const testTimeMs = 1_800_000_000_000
 
 // onRealMachine makes a node use the real state machine, stored in the node's data directory.
-func (c *harness) onRealMachine(node *testNode) *fsm.Machine {
+func (c *harness) onRealMachine(node *testNode) *fsm.StateMachine {
 	c.t.Helper()
 	machine, err := fsm.Open(fsm.Config{Dir: filepath.Join(node.config.DataDir, "machine"), ClusterID: testCluster})
 	if err != nil {
@@ -83,7 +83,7 @@ func (c *harness) createTenant(name string) uint64 {
 func TestMachine_OnThreeNodes(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3)
-	machines := map[*testNode]*fsm.Machine{}
+	machines := map[*testNode]*fsm.StateMachine{}
 	for _, node := range c.nodes {
 		machines[node] = c.onRealMachine(node)
 	}
@@ -125,7 +125,7 @@ func TestMachine_OnThreeNodes(t *testing.T) {
 }
 
 // sameTenants checks that all machines have the same tenants at an index.
-func (c *harness) sameTenants(machines map[*testNode]*fsm.Machine, index uint64, count int) {
+func (c *harness) sameTenants(machines map[*testNode]*fsm.StateMachine, index uint64, count int) {
 	c.t.Helper()
 	var want []tenancy.Account
 	for node, machine := range machines {

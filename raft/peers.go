@@ -12,12 +12,12 @@ import (
 
 // HandleCall registers a method with one request and one response, for callers that have the permission f. On a node without a peer
 // port it does nothing.
-func (n *Node) HandleCall(method string, f tenancy.Function, handler peer.CallHandler) {
+func (n *Node) HandleCall(method string, f tenancy.Permission, handler peer.CallHandler) {
 	n.peers.HandleCall(method, f, handler)
 }
 
 // HandleStream registers a method that responds with frames, for callers that have the permission f.
-func (n *Node) HandleStream(method string, f tenancy.Function, handler peer.StreamHandler) {
+func (n *Node) HandleStream(method string, f tenancy.Permission, handler peer.StreamHandler) {
 	n.peers.HandleStream(method, f, handler)
 }
 

@@ -75,13 +75,13 @@ func newNode(c Config, machine Machine, store *logstore.Log) *Node {
 
 // registerMethods registers the peer methods that need a running Raft instance. The greeter registers its own earlier.
 func (n *Node) registerMethods() {
-	n.peers.HandleCall(protocol.MethodTerm, tenancy.FunctionPeerRound, n.reads.ServeTerm)
-	n.peers.HandleCall(protocol.MethodReadIndex, tenancy.FunctionPeerReadIndex, n.reads.ServeReadIndex)
-	n.peers.HandleCall(protocol.MethodStatus, tenancy.FunctionPeerStatus, n.monitor.ServeStatus)
-	n.peers.HandleCall(protocol.MethodTransfer, tenancy.FunctionPeerDrain, n.transferer.ServeTransfer)
-	n.peers.HandleCall(protocol.MethodProbe, tenancy.FunctionPeerBootstrap, n.discovery.ServeProbe)
-	n.peers.HandleCall(protocol.MethodJoin, tenancy.FunctionPeerBootstrap, n.roster.ServeJoin)
+	n.peers.HandleCall(protocol.MethodTerm, tenancy.PermissionPeerRound, n.reads.ServeTerm)
+	n.peers.HandleCall(protocol.MethodReadIndex, tenancy.PermissionPeerReadIndex, n.reads.ServeReadIndex)
+	n.peers.HandleCall(protocol.MethodStatus, tenancy.PermissionPeerStatus, n.monitor.ServeStatus)
+	n.peers.HandleCall(protocol.MethodTransfer, tenancy.PermissionPeerDrain, n.transferer.ServeTransfer)
+	n.peers.HandleCall(protocol.MethodProbe, tenancy.PermissionPeerBootstrap, n.discovery.ServeProbe)
+	n.peers.HandleCall(protocol.MethodJoin, tenancy.PermissionPeerBootstrap, n.roster.ServeJoin)
 	// A node that joins knows no members before it has its snapshot.
-	n.peers.HandleCall(protocol.MethodRoom, tenancy.FunctionPeerBootstrap, network.ClaimRoom(roomMaker{n}.makeRoom).Serve)
-	n.peers.HandleCall(protocol.MethodEntry, tenancy.FunctionPeerRaft, n.repairer.ServeEntry)
+	n.peers.HandleCall(protocol.MethodRoom, tenancy.PermissionPeerBootstrap, network.ClaimRoom(roomMaker{n}.makeRoom).Serve)
+	n.peers.HandleCall(protocol.MethodEntry, tenancy.PermissionPeerRaft, n.repairer.ServeEntry)
 }

@@ -138,12 +138,12 @@ func (b Binding) Narrow(child Binding) (Binding, error) {
 
 // The most that a bound caller can have. The audit log tells of all databases, and only the memory's tools know scopes.
 var (
-	databaseBoundBits = bitsWhere(func(f Function) bool { return tenantBits.has(f) && f != FunctionAuditRead })
-	scopeBoundBits    = bitsWhere(func(f Function) bool { return f.Memory() || f == FunctionHealthRead || f == FunctionKeyDerive })
+	databaseBoundBits = bitsWhere(func(f Permission) bool { return tenantBits.has(f) && f != PermissionAuditRead })
+	scopeBoundBits    = bitsWhere(func(f Permission) bool { return f.Memory() || f == PermissionHealthRead || f == PermissionKeyDerive })
 )
 
 // limit removes the functions that would reach past the binding.
-func (b Binding) limit(bits functionBits) functionBits {
+func (b Binding) limit(bits permissionBits) permissionBits {
 	switch {
 	case !b.restriction.IsZero():
 		return bits.and(restrictedBits)
@@ -156,12 +156,12 @@ func (b Binding) limit(bits functionBits) functionBits {
 }
 
 // Permits reports whether a key with the binding can have a function.
-func (b Binding) Permits(f Function) bool { return b.limit(tenantBits).has(f) }
+func (b Binding) Permits(f Permission) bool { return b.limit(tenantBits).has(f) }
 
 // CheckFunctions returns an error if a set lists a function that would reach past the binding.
-func (b Binding) CheckFunctions(set FunctionSet) error {
+func (b Binding) CheckFunctions(set PermissionSet) error {
 	for _, name := range set.names {
-		if f, _ := LookupFunction(name); set.bits.has(f) && !b.limit(set.bits).has(f) {
+		if f, _ := LookupPermission(name); set.bits.has(f) && !b.limit(set.bits).has(f) {
 			return fmt.Errorf("%q cannot be granted to a key that is bound to %s", name, b.describe())
 		}
 	}

@@ -69,18 +69,18 @@ func TestBinding_NarrowNeverWidens(t *testing.T) {
 func TestPrincipalOf_ABindingLimitsThePermissions(t *testing.T) {
 	account := &Account{ID: IDFromNumber(1), Status: StatusActive}
 	principalWith := func(b Binding) Principal {
-		p, err := PrincipalOf(&KeyRecord{Role: RoleTenant, Tenant: account.ID, AllowedFunctions: EveryFunction(), Narrowing: Narrowing{Binding: b}}, account, 0)
+		p, err := PrincipalOf(&KeyRecord{Role: RoleTenant, Tenant: account.ID, AllowedFunctions: EveryPermission(), Narrowing: Narrowing{Binding: b}}, account, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return p
 	}
 	free, inDatabase, inScope := principalWith(Binding{}), principalWith(bound(t, "", "a")), principalWith(bound(t, "ann"))
-	for _, f := range Functions() {
-		if want := free.Allows(f) && f != FunctionAuditRead; inDatabase.Allows(f) != want {
+	for _, f := range Permissions() {
+		if want := free.Allows(f) && f != PermissionAuditRead; inDatabase.Allows(f) != want {
 			t.Errorf("bound to a database: %s is allowed: %t, want %t", f, !want, want)
 		}
-		if want := f.Memory() || f == FunctionHealthRead || f == FunctionKeyDerive; inScope.Allows(f) != want {
+		if want := f.Memory() || f == PermissionHealthRead || f == PermissionKeyDerive; inScope.Allows(f) != want {
 			t.Errorf("bound to a scope: %s is allowed: %t, want %t", f, !want, want)
 		}
 	}

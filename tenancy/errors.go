@@ -22,28 +22,28 @@ var (
 	ErrTenantSuspended = apierror.Sentinel(apierror.TenantSuspended, "the tenant is suspended")
 	// ErrControlPlaneExpired means that the last contact with the control plane is too long ago to allow the call.
 	ErrControlPlaneExpired = apierror.Sentinel(apierror.ControlPlaneExpired, "the cluster has had no contact with HiveHub for too long")
-	// ErrFunctionNotAllowed matches every [*FunctionNotAllowedError].
-	ErrFunctionNotAllowed = errors.New("the API key does not have this permission")
+	// ErrPermissionNotAllowed matches every [*PermissionNotAllowedError].
+	ErrPermissionNotAllowed = errors.New("the API key does not have this permission")
 )
 
-// FunctionNotAllowedError names the function that a key lacks. It matches ErrFunctionNotAllowed.
-type FunctionNotAllowedError struct{ Function Function }
+// PermissionNotAllowedError names the function that a key lacks. It matches ErrPermissionNotAllowed.
+type PermissionNotAllowedError struct{ Function Permission }
 
 // Error implements error.
-func (e *FunctionNotAllowedError) Error() string {
+func (e *PermissionNotAllowedError) Error() string {
 	return fmt.Sprintf("the API key does not have the permission %s", e.Function)
 }
 
 // APIError implements apierror.Coded.
-func (e *FunctionNotAllowedError) APIError() *apierror.Error {
+func (e *PermissionNotAllowedError) APIError() *apierror.Error {
 	return &apierror.Error{Code: apierror.FunctionNotAllowed, Detail: apierror.Sentence(e.Error()), Function: e.Function.Name()}
 }
 
-// Is matches ErrFunctionNotAllowed.
-func (e *FunctionNotAllowedError) Is(target error) bool { return target == ErrFunctionNotAllowed }
+// Is matches ErrPermissionNotAllowed.
+func (e *PermissionNotAllowedError) Is(target error) bool { return target == ErrPermissionNotAllowed }
 
-// FunctionNameError means that a name in allowed_functions cannot be granted to the role.
-type FunctionNameError struct {
+// PermissionNameError means that a name in allowed_functions cannot be granted to the role.
+type PermissionNameError struct {
 	// Name is the given name, shortened if it is long.
 	Name string
 	Role Role
@@ -52,7 +52,7 @@ type FunctionNameError struct {
 }
 
 // Error implements error.
-func (e *FunctionNameError) Error() string {
+func (e *PermissionNameError) Error() string {
 	if !e.Known {
 		return fmt.Sprintf("allowed_functions: there is no permission %q", e.Name)
 	}
@@ -60,6 +60,6 @@ func (e *FunctionNameError) Error() string {
 }
 
 // APIError implements apierror.Coded.
-func (e *FunctionNameError) APIError() *apierror.Error {
+func (e *PermissionNameError) APIError() *apierror.Error {
 	return apierror.New(apierror.BadRequest, "%s", e.Error())
 }

@@ -1,15 +1,15 @@
 package tenancy
 
-// Function is a permission: what a route, tool, call between nodes or query plan requires. Its field is unexported, so that
+// Permission is a permission: what a route, tool, call between nodes or query plan requires. Its field is unexported, so that
 // only functions in the table exist. The zero value is no function and is never allowed.
-type Function struct{ number uint8 }
+type Permission struct{ number uint8 }
 
-// Authenticator is how a caller must authenticate to use a Function (R33). There are no other ways.
+// Authenticator is how a caller must authenticate to use a Permission (R33). There are no other ways.
 type Authenticator uint8
 
 // The authenticators.
 const (
-	// ByNobody is the authenticator of the zero Function.
+	// ByNobody is the authenticator of the zero Permission.
 	ByNobody Authenticator = iota
 	// ByKey requires a key of a tenant or an operator.
 	ByKey
@@ -21,40 +21,40 @@ const (
 	ByHubSignature
 )
 
-// Name returns the permission name, "" for the zero Function.
-func (f Function) Name() string { return f.row().name }
+// Name returns the permission name, "" for the zero Permission.
+func (f Permission) Name() string { return f.row().name }
 
 // String returns the permission name.
-func (f Function) String() string { return f.row().name }
+func (f Permission) String() string { return f.row().name }
 
-// IsZero reports whether it is the zero Function.
-func (f Function) IsZero() bool { return f.number == 0 }
+// IsZero reports whether it is the zero Permission.
+func (f Permission) IsZero() bool { return f.number == 0 }
 
 // Authenticator returns how a caller must authenticate to use the function.
-func (f Function) Authenticator() Authenticator { return f.row().authenticator }
+func (f Permission) Authenticator() Authenticator { return f.row().authenticator }
 
 // Administrative reports whether only operator keys can have the function.
-func (f Function) Administrative() bool { return f.row().administrative }
+func (f Permission) Administrative() bool { return f.row().administrative }
 
 // Charged reports whether a call of a route or tool with this function costs a request unit. A call whose function depends
 // on the plan is always charged.
-func (f Function) Charged() bool { return f.row().charged }
+func (f Permission) Charged() bool { return f.row().charged }
 
 // Writes reports whether the function allows changes of a tenant's data or schema. mcp.execute_cypher does, depending on the
 // plan.
-func (f Function) Writes() bool { return f.row().writes }
+func (f Permission) Writes() bool { return f.row().writes }
 
 // MayWrite is Writes, and also true for the functions that allow writes depending on the plan.
-func (f Function) MayWrite() bool { return f.Writes() || f == FunctionMCPExecuteCypher }
+func (f Permission) MayWrite() bool { return f.Writes() || f == PermissionMCPExecuteCypher }
 
 // Erases reports whether the function is that of a tool which only removes from the agents' memory.
-func (f Function) Erases() bool { return f.row().erases }
+func (f Permission) Erases() bool { return f.row().erases }
 
 // Memory reports whether the function is that of a tool of the agents' memory, which stays within one scope.
-func (f Function) Memory() bool { return f.row().memory }
+func (f Permission) Memory() bool { return f.row().memory }
 
 // Tool returns the name of the function's MCP tool, "" if it has none.
-func (f Function) Tool() string {
+func (f Permission) Tool() string {
 	if name := f.row().name; len(name) > len(toolPrefix) && name[:len(toolPrefix)] == toolPrefix {
 		return name[len(toolPrefix):]
 	}
@@ -62,43 +62,43 @@ func (f Function) Tool() string {
 }
 
 // Grantable reports whether the function may be listed in a key's allowed_functions.
-func (f Function) Grantable() bool {
+func (f Permission) Grantable() bool {
 	return f.number > 0 && f.number <= lastListed && f.Authenticator() == ByKey
 }
 
-// Functions lists every function in the table's order: those of tenants, then those of operators, then those that keys
+// Permissions lists every function in the table's order: those of tenants, then those of operators, then those that keys
 // cannot have. The markers ByPlan and AnyKey are not included. The caller owns the slice.
-func Functions() []Function {
-	list := make([]Function, 0, lastListed)
+func Permissions() []Permission {
+	list := make([]Permission, 0, lastListed)
 	for number := uint8(1); number <= lastListed; number++ {
-		list = append(list, Function{number})
+		list = append(list, Permission{number})
 	}
 	return list
 }
 
-// LookupFunction finds a function by its permission name.
-func LookupFunction(name string) (Function, bool) {
+// LookupPermission finds a function by its permission name.
+func LookupPermission(name string) (Permission, bool) {
 	for number := uint8(1); number <= lastListed; number++ {
-		if functionTable[number].name == name {
-			return Function{number}, true
+		if permissionTable[number].name == name {
+			return Permission{number}, true
 		}
 	}
-	return Function{}, false
+	return Permission{}, false
 }
 
 // LookupTool finds the function of an MCP tool by the tool's name.
-func LookupTool(tool string) (Function, bool) {
+func LookupTool(tool string) (Permission, bool) {
 	for number := uint8(1); number <= lastListed; number++ {
-		if f := (Function{number}); tool != "" && f.Tool() == tool {
+		if f := (Permission{number}); tool != "" && f.Tool() == tool {
 			return f, true
 		}
 	}
-	return Function{}, false
+	return Permission{}, false
 }
 
-func (f Function) row() *functionRow {
-	if int(f.number) >= len(functionTable) {
-		return &functionTable[0]
+func (f Permission) row() *permissionRow {
+	if int(f.number) >= len(permissionTable) {
+		return &permissionTable[0]
 	}
-	return &functionTable[f.number]
+	return &permissionTable[f.number]
 }

@@ -35,7 +35,7 @@ func TestFunctions_AreTheDocumentedOnes(t *testing.T) {
 	want = append(want, administrative...)
 
 	var have []string
-	for _, f := range Functions() {
+	for _, f := range Permissions() {
 		if f.Authenticator() != ByKey {
 			if f.Grantable() || f.Administrative() || f.Charged() {
 				t.Errorf("%s is not for keys, but is grantable, administrative or charged", f)
@@ -56,16 +56,16 @@ func TestFunctions_AreTheDocumentedOnes(t *testing.T) {
 }
 
 func TestFunctions_TableIsComplete(t *testing.T) {
-	if len(functionTable) != lastListed+3 {
-		t.Fatalf("got %d rows for %d functions, the zero function and two markers", len(functionTable), lastListed)
+	if len(permissionTable) != lastListed+3 {
+		t.Fatalf("got %d rows for %d functions, the zero function and two markers", len(permissionTable), lastListed)
 	}
 	seen := map[string]bool{}
-	for _, f := range Functions() {
+	for _, f := range Permissions() {
 		if f.Name() == "" || seen[f.Name()] || f.Authenticator() == ByNobody {
 			t.Errorf("function %d %q has no name, a duplicate name, or no authenticator", f.number, f)
 		}
 		seen[f.Name()] = true
-		if found, ok := LookupFunction(f.Name()); !ok || found != f {
+		if found, ok := LookupPermission(f.Name()); !ok || found != f {
 			t.Errorf("%s is found as %s", f, found)
 		}
 		if tool := f.Tool(); tool != "" {
@@ -74,12 +74,12 @@ func TestFunctions_TableIsComplete(t *testing.T) {
 			}
 		}
 	}
-	if FunctionByPlan.Name() != "(by plan)" || FunctionAnyKey.Name() != "(any key)" || FunctionPeerJoin.Name() != "peer.join" ||
-		FunctionMCPTenantUsage.Name() != "mcp.tenant_usage" || FunctionMCPOpenNodes.Name() != "mcp.open_nodes" || FunctionHealthRead.Name() != "health.read" {
+	if PermissionByPlan.Name() != "(by plan)" || PermissionAnyKey.Name() != "(any key)" || PermissionPeerJoin.Name() != "peer.join" ||
+		PermissionMCPTenantUsage.Name() != "mcp.tenant_usage" || PermissionMCPOpenNodes.Name() != "mcp.open_nodes" || PermissionHealthRead.Name() != "health.read" {
 		t.Error("functions do not match their rows")
 	}
-	for _, marker := range []Function{{}, FunctionByPlan, FunctionAnyKey, {255}} {
-		if _, ok := LookupFunction(marker.Name()); ok || marker.Grantable() || slices.Contains(Functions(), marker) {
+	for _, marker := range []Permission{{}, PermissionByPlan, PermissionAnyKey, {255}} {
+		if _, ok := LookupPermission(marker.Name()); ok || marker.Grantable() || slices.Contains(Permissions(), marker) {
 			t.Errorf("marker %q is treated as a function", marker)
 		}
 	}
@@ -90,13 +90,13 @@ func TestFunctions_TableIsComplete(t *testing.T) {
 
 func TestFunction_Charges(t *testing.T) {
 	free := "schema.read stats.read database.read tx audit.read health.read"
-	for _, f := range Functions() {
+	for _, f := range Permissions() {
 		want := f.Authenticator() == ByKey && !f.Administrative() && !slices.Contains(strings.Fields(free), f.Name())
 		if f.Charged() != want {
 			t.Errorf("%s: got charged %v, want %v", f, f.Charged(), want)
 		}
 	}
-	if !FunctionByPlan.Charged() || FunctionAnyKey.Charged() {
+	if !PermissionByPlan.Charged() || PermissionAnyKey.Charged() {
 		t.Error("want FunctionByPlan charged, and FunctionAnyKey free")
 	}
 }
@@ -121,7 +121,7 @@ func drawList(t *rapid.T) *[]string {
 		return nil
 	}
 	var names []string
-	for _, f := range Functions() {
+	for _, f := range Permissions() {
 		names = append(names, f.Name())
 	}
 	names = append(names, "(by plan)", "(any key)", "mcp.", "future.function", "Cypher.Read")
@@ -132,7 +132,7 @@ func drawList(t *rapid.T) *[]string {
 func TestFunctionSet_AllowsAsTheRuleSays(t *testing.T) {
 	seed.Check(t, func(t *rapid.T) {
 		list := drawList(t)
-		set, err := FunctionSetOf(list)
+		set, err := PermissionSetOf(list)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -140,12 +140,12 @@ func TestFunctionSet_AllowsAsTheRuleSays(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var stored FunctionSet
+		var stored PermissionSet
 		if err := msgpack.Unmarshal(data, &stored); err != nil || !stored.Equal(set) {
 			t.Fatalf("%+v was decoded as %+v with error %v", set, stored, err)
 		}
 		for _, role := range []Role{RoleTenant, RoleOperator, "", "root"} {
-			for _, f := range append(Functions(), FunctionByPlan, FunctionAnyKey, Function{}) {
+			for _, f := range append(Permissions(), PermissionByPlan, PermissionAnyKey, Permission{}) {
 				want := modelAllows(role, list, f.Name())
 				if set.Allows(role, f) != want || stored.Allows(role, f) != want {
 					t.Fatalf("role %q, list %v, function %s: want allowed %v", role, list, f, want)
@@ -156,15 +156,15 @@ func TestFunctionSet_AllowsAsTheRuleSays(t *testing.T) {
 }
 
 func TestFunctionSet_DistinguishesAbsentEmptyAndZero(t *testing.T) {
-	empty, err := OnlyFunctions()
+	empty, err := OnlyPermissions()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if empty.Absent() || !EveryFunction().Absent() || !empty.Equal(FunctionSet{}) || empty.Equal(EveryFunction()) {
+	if empty.Absent() || !EveryPermission().Absent() || !empty.Equal(PermissionSet{}) || empty.Equal(EveryPermission()) {
 		t.Error("the absent and the empty set are not told apart")
 	}
-	list, _ := OnlyFunctions("tx", "cypher.read", "tx")
-	for set, want := range map[string]FunctionSet{`null`: EveryFunction(), `[]`: empty, `["cypher.read","tx"]`: list} {
+	list, _ := OnlyPermissions("tx", "cypher.read", "tx")
+	for set, want := range map[string]PermissionSet{`null`: EveryPermission(), `[]`: empty, `["cypher.read","tx"]`: list} {
 		if data, err := json.Marshal(want); err != nil || string(data) != set {
 			t.Errorf("JSON %s, want %s (%v)", data, set, err)
 		}
@@ -183,27 +183,27 @@ func TestFunctionSet_CheckForNamesWhatCannotBeGranted(t *testing.T) {
 		{RoleTenant, "cypher.reed", false}, {RoleTenant, "tenant.write", true}, {RoleTenant, "peer.forward", true},
 		{RoleOperator, "cypher.read", true}, {RoleOperator, "(by plan)", false}, {RoleTenant, "mcp.tenant_usage", true},
 	} {
-		set, err := OnlyFunctions("health.read", c.name)
+		set, err := OnlyPermissions("health.read", c.name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var refused *FunctionNameError
+		var refused *PermissionNameError
 		if err := set.CheckFor(c.role); !errors.As(err, &refused) || refused.Name != c.name || refused.Known != c.known {
 			t.Errorf("%s for %s: got %v, want a FunctionNameError with known %v", c.name, c.role, err, c.known)
 		}
 	}
-	good, _ := OnlyFunctions("health.read", "mcp.tenant_usage")
+	good, _ := OnlyPermissions("health.read", "mcp.tenant_usage")
 	if err := good.CheckFor(RoleOperator); err != nil {
 		t.Error(err)
 	}
-	if err := EveryFunction().CheckFor(RoleTenant); err != nil {
+	if err := EveryPermission().CheckFor(RoleTenant); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestFunctionSet_IsBounded(t *testing.T) {
-	for _, bad := range [][]string{make([]string, 1), {"a\nb"}, {"\xff"}, {strings.Repeat("a", MaxFunctionName+1)}, make([]string, MaxFunctionNames+1)} {
-		if _, err := OnlyFunctions(bad...); err == nil {
+	for _, bad := range [][]string{make([]string, 1), {"a\nb"}, {"\xff"}, {strings.Repeat("a", MaxPermissionName+1)}, make([]string, MaxPermissionNames+1)} {
+		if _, err := OnlyPermissions(bad...); err == nil {
 			t.Errorf("%d names %.20q were accepted", len(bad), bad[0])
 		}
 	}

@@ -3,8 +3,8 @@ package tenancy
 // toolPrefix is the prefix of the functions of MCP tools.
 const toolPrefix = "mcp."
 
-// functionRow describes one Function.
-type functionRow struct {
+// permissionRow describes one Permission.
+type permissionRow struct {
 	name           string
 	authenticator  Authenticator
 	administrative bool
@@ -16,87 +16,87 @@ type functionRow struct {
 
 // The functions of tenants.
 var (
-	FunctionCypherRead    = Function{1}  // cypher.read
-	FunctionCypherWrite   = Function{2}  // cypher.write
-	FunctionSchemaRead    = Function{3}  // schema.read
-	FunctionSchemaWrite   = Function{4}  // schema.write
-	FunctionStatsRead     = Function{5}  // stats.read
-	FunctionDatabaseRead  = Function{6}  // database.read
-	FunctionDatabaseWrite = Function{7}  // database.write
-	FunctionDataImport    = Function{8}  // data.import
-	FunctionDataExport    = Function{9}  // data.export
-	FunctionTx            = Function{10} // tx
-	FunctionAuditRead     = Function{11} // audit.read
-	FunctionHealthRead    = Function{12} // health.read
-	FunctionKeyDerive     = Function{13} // key.derive
+	PermissionCypherRead    = Permission{1}  // cypher.read
+	PermissionCypherWrite   = Permission{2}  // cypher.write
+	PermissionSchemaRead    = Permission{3}  // schema.read
+	PermissionSchemaWrite   = Permission{4}  // schema.write
+	PermissionStatsRead     = Permission{5}  // stats.read
+	PermissionDatabaseRead  = Permission{6}  // database.read
+	PermissionDatabaseWrite = Permission{7}  // database.write
+	PermissionDataImport    = Permission{8}  // data.import
+	PermissionDataExport    = Permission{9}  // data.export
+	PermissionTx            = Permission{10} // tx
+	PermissionAuditRead     = Permission{11} // audit.read
+	PermissionHealthRead    = Permission{12} // health.read
+	PermissionKeyDerive     = Permission{13} // key.derive
 )
 
 // The functions of tenants' MCP tools. Those from create_entities to open_nodes have the names of the public memory server's tools.
 var (
-	FunctionMCPReadCypher         = Function{14} // mcp.read_cypher
-	FunctionMCPWriteCypher        = Function{15} // mcp.write_cypher
-	FunctionMCPExecuteCypher      = Function{16} // mcp.execute_cypher
-	FunctionMCPGetSchema          = Function{17} // mcp.get_schema
-	FunctionMCPExplainCypher      = Function{18} // mcp.explain_cypher
-	FunctionMCPGetStats           = Function{19} // mcp.get_stats
-	FunctionMCPCreateNode         = Function{20} // mcp.create_node
-	FunctionMCPCreateRelationship = Function{21} // mcp.create_relationship
-	FunctionMCPUpdateNode         = Function{22} // mcp.update_node
-	FunctionMCPDeleteNode         = Function{23} // mcp.delete_node
-	FunctionMCPFindNodes          = Function{24} // mcp.find_nodes
-	FunctionMCPGetNeighbors       = Function{25} // mcp.get_neighbors
-	FunctionMCPFindPath           = Function{26} // mcp.find_path
-	FunctionMCPUpsertGraph        = Function{27} // mcp.upsert_graph
-	FunctionMCPListDatabases      = Function{28} // mcp.list_databases
-	FunctionMCPCreateEntities     = Function{29} // mcp.create_entities
-	FunctionMCPCreateRelations    = Function{30} // mcp.create_relations
-	FunctionMCPAddObservations    = Function{31} // mcp.add_observations
-	FunctionMCPDeleteEntities     = Function{32} // mcp.delete_entities
-	FunctionMCPDeleteObservations = Function{33} // mcp.delete_observations
-	FunctionMCPDeleteRelations    = Function{34} // mcp.delete_relations
-	FunctionMCPReadGraph          = Function{35} // mcp.read_graph
-	FunctionMCPSearchNodes        = Function{36} // mcp.search_nodes
-	FunctionMCPOpenNodes          = Function{37} // mcp.open_nodes
-	FunctionMCPRemember           = Function{38} // mcp.remember
-	FunctionMCPRecall             = Function{39} // mcp.recall
-	FunctionMCPForget             = Function{40} // mcp.forget
-	FunctionMCPMergeEntities      = Function{41} // mcp.merge_entities
-	FunctionMCPConnect            = Function{42} // mcp.connect
-	FunctionMCPListScopes         = Function{43} // mcp.list_scopes
-	FunctionMCPLimitScopes        = Function{44} // mcp.limit_scopes
+	PermissionMCPReadCypher         = Permission{14} // mcp.read_cypher
+	PermissionMCPWriteCypher        = Permission{15} // mcp.write_cypher
+	PermissionMCPExecuteCypher      = Permission{16} // mcp.execute_cypher
+	PermissionMCPGetSchema          = Permission{17} // mcp.get_schema
+	PermissionMCPExplainCypher      = Permission{18} // mcp.explain_cypher
+	PermissionMCPGetStats           = Permission{19} // mcp.get_stats
+	PermissionMCPCreateNode         = Permission{20} // mcp.create_node
+	PermissionMCPCreateRelationship = Permission{21} // mcp.create_relationship
+	PermissionMCPUpdateNode         = Permission{22} // mcp.update_node
+	PermissionMCPDeleteNode         = Permission{23} // mcp.delete_node
+	PermissionMCPFindNodes          = Permission{24} // mcp.find_nodes
+	PermissionMCPGetNeighbors       = Permission{25} // mcp.get_neighbors
+	PermissionMCPFindPath           = Permission{26} // mcp.find_path
+	PermissionMCPUpsertGraph        = Permission{27} // mcp.upsert_graph
+	PermissionMCPListDatabases      = Permission{28} // mcp.list_databases
+	PermissionMCPCreateEntities     = Permission{29} // mcp.create_entities
+	PermissionMCPCreateRelations    = Permission{30} // mcp.create_relations
+	PermissionMCPAddObservations    = Permission{31} // mcp.add_observations
+	PermissionMCPDeleteEntities     = Permission{32} // mcp.delete_entities
+	PermissionMCPDeleteObservations = Permission{33} // mcp.delete_observations
+	PermissionMCPDeleteRelations    = Permission{34} // mcp.delete_relations
+	PermissionMCPReadGraph          = Permission{35} // mcp.read_graph
+	PermissionMCPSearchNodes        = Permission{36} // mcp.search_nodes
+	PermissionMCPOpenNodes          = Permission{37} // mcp.open_nodes
+	PermissionMCPRemember           = Permission{38} // mcp.remember
+	PermissionMCPRecall             = Permission{39} // mcp.recall
+	PermissionMCPForget             = Permission{40} // mcp.forget
+	PermissionMCPMergeEntities      = Permission{41} // mcp.merge_entities
+	PermissionMCPConnect            = Permission{42} // mcp.connect
+	PermissionMCPListScopes         = Permission{43} // mcp.list_scopes
+	PermissionMCPLimitScopes        = Permission{44} // mcp.limit_scopes
 )
 
 // The administrative functions, the operator's tools last. Operators have no tenant, so none is charged.
 var (
-	FunctionMetricsRead      = Function{45} // metrics.read
-	FunctionClusterRead      = Function{46} // cluster.read
-	FunctionClusterWrite     = Function{47} // cluster.write
-	FunctionTenantRead       = Function{48} // tenant.read
-	FunctionTenantWrite      = Function{49} // tenant.write
-	FunctionKeyRead          = Function{50} // key.read
-	FunctionKeyWrite         = Function{51} // key.write
-	FunctionBackup           = Function{52} // backup
-	FunctionQueryAdmin       = Function{53} // query.admin
-	FunctionAuditAdmin       = Function{54} // audit.admin
-	FunctionMCPClusterStatus = Function{55} // mcp.cluster_status
-	FunctionMCPListTenants   = Function{56} // mcp.list_tenants
-	FunctionMCPTenantUsage   = Function{57} // mcp.tenant_usage
+	PermissionMetricsRead      = Permission{45} // metrics.read
+	PermissionClusterRead      = Permission{46} // cluster.read
+	PermissionClusterWrite     = Permission{47} // cluster.write
+	PermissionTenantRead       = Permission{48} // tenant.read
+	PermissionTenantWrite      = Permission{49} // tenant.write
+	PermissionKeyRead          = Permission{50} // key.read
+	PermissionKeyWrite         = Permission{51} // key.write
+	PermissionBackup           = Permission{52} // backup
+	PermissionQueryAdmin       = Permission{53} // query.admin
+	PermissionAuditAdmin       = Permission{54} // audit.admin
+	PermissionMCPClusterStatus = Permission{55} // mcp.cluster_status
+	PermissionMCPListTenants   = Permission{56} // mcp.list_tenants
+	PermissionMCPTenantUsage   = Permission{57} // mcp.tenant_usage
 )
 
 // Functions that keys cannot have: for the hub's events, and for calls between nodes.
 var (
-	FunctionHiveHubEvents = Function{58} // hivehub.events
-	FunctionPeerRaft      = Function{59} // peer.raft
-	FunctionPeerBootstrap = Function{60} // peer.bootstrap
-	FunctionPeerRound     = Function{61} // peer.round
-	FunctionPeerReadIndex = Function{62} // peer.read_index
-	FunctionPeerForward   = Function{63} // peer.forward
-	FunctionPeerStatus    = Function{64} // peer.status
-	FunctionPeerDigest    = Function{65} // peer.digest
-	FunctionPeerAudit     = Function{66} // peer.audit
-	FunctionPeerQuery     = Function{67} // peer.query
-	FunctionPeerDrain     = Function{68} // peer.drain
-	FunctionPeerJoin      = Function{69} // peer.join
+	PermissionHiveHubEvents = Permission{58} // hivehub.events
+	PermissionPeerRaft      = Permission{59} // peer.raft
+	PermissionPeerBootstrap = Permission{60} // peer.bootstrap
+	PermissionPeerRound     = Permission{61} // peer.round
+	PermissionPeerReadIndex = Permission{62} // peer.read_index
+	PermissionPeerForward   = Permission{63} // peer.forward
+	PermissionPeerStatus    = Permission{64} // peer.status
+	PermissionPeerDigest    = Permission{65} // peer.digest
+	PermissionPeerAudit     = Permission{66} // peer.audit
+	PermissionPeerQuery     = Permission{67} // peer.query
+	PermissionPeerDrain     = Permission{68} // peer.drain
+	PermissionPeerJoin      = Permission{69} // peer.join
 )
 
 // lastListed is the number of the last function; the markers follow it.
@@ -104,16 +104,16 @@ const lastListed = 69
 
 // Markers for routes that require a key but no fixed function. They cannot be granted.
 var (
-	// FunctionByPlan marks a route whose function depends on the query's plan (LAW 5): cypher.read, cypher.write,
+	// PermissionByPlan marks a route whose function depends on the query's plan (LAW 5): cypher.read, cypher.write,
 	// schema.read or schema.write. The marker itself is never allowed.
-	FunctionByPlan = Function{lastListed + 1}
-	// FunctionAnyKey marks routes that any valid key may use: /mcp, whose tools have functions of their own, and unknown
+	PermissionByPlan = Permission{lastListed + 1}
+	// PermissionAnyKey marks routes that any valid key may use: /mcp, whose tools have functions of their own, and unknown
 	// paths.
-	FunctionAnyKey = Function{lastListed + 2}
+	PermissionAnyKey = Permission{lastListed + 2}
 )
 
-// functionTable holds each Function's row at its number; row 0 is no function. Numbers are never stored.
-var functionTable = [...]functionRow{
+// permissionTable holds each Permission's row at its number; row 0 is no function. Numbers are never stored.
+var permissionTable = [...]permissionRow{
 	{},
 	{name: "cypher.read", authenticator: ByKey, charged: true},
 	{name: "cypher.write", authenticator: ByKey, charged: true, writes: true},

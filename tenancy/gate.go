@@ -22,20 +22,20 @@ type Staleness struct {
 // Gate decides who a caller is and whether a call is allowed, from a Directory alone: without a clock, I/O or state, and
 // without allocating when it allows the call. It is safe for concurrent use.
 //
-// A door makes the checks in this order and returns the first error:
+// A frontend makes the checks in this order and returns the first error:
 //
 //	Authenticate       401
 //	CheckFreshness     503
 //	CheckTenant        403
-//	(the door's route  404, 405)
-//	CheckFunction      403, for the route's function; for FunctionByPlan once the plan is known
+//	(the frontend's route  404, 405)
+//	CheckFunction      403, for the route's function; for PermissionByPlan once the plan is known
 //	CheckControlPlane  403, with each CheckFunction: no contact with the hub for too long
-//	(the door's body size 413)
-//	(the door's body shape 400, Prepare 400, the plan's function 403)
+//	(the frontend's body size 413)
+//	(the frontend's body shape 400, Prepare 400, the plan's function 403)
 //	quota              429, last, so that only requests that pass everything else are charged
 type Gate struct {
 	// HubKeyLimit returns the most that a key of HiveHub may do, by its id at the hub. It may be nil.
-	HubKeyLimit func(hubKeyID string) FunctionSet
+	HubKeyLimit func(hubKeyID string) PermissionSet
 }
 
 // decoyHash is compared if there is no record, so that an unknown key takes as long as a wrong secret. A match does not
@@ -156,10 +156,10 @@ func (Gate) CheckTenant(directory Directory, principal Principal) error {
 	return nil
 }
 
-// CheckFunction returns a [*FunctionNotAllowedError] if the principal lacks the function.
-func (Gate) CheckFunction(principal Principal, function Function) error {
+// CheckFunction returns a [*PermissionNotAllowedError] if the principal lacks the function.
+func (Gate) CheckFunction(principal Principal, function Permission) error {
 	if !principal.Allows(function) {
-		return &FunctionNotAllowedError{Function: function}
+		return &PermissionNotAllowedError{Function: function}
 	}
 	return nil
 }
@@ -168,21 +168,21 @@ func (Gate) CheckFunction(principal Principal, function Function) error {
 // refuses nothing.
 type ControlRule struct{ RefuseReads, RefuseWrites bool }
 
-// CheckControlPlane returns ErrControlPlaneExpired if the account's rule refuses the function. FunctionHealthRead is never
+// CheckControlPlane returns ErrControlPlaneExpired if the account's rule refuses the function. PermissionHealthRead is never
 // refused.
-func (Gate) CheckControlPlane(rule ControlRule, function Function) error {
+func (Gate) CheckControlPlane(rule ControlRule, function Permission) error {
 	refused := rule.RefuseReads
 	if function.Writes() {
 		refused = rule.RefuseWrites
 	}
-	if !refused || function == FunctionHealthRead {
+	if !refused || function == PermissionHealthRead {
 		return nil
 	}
 	return ErrControlPlaneExpired
 }
 
 // Admit combines CheckTenant and CheckFunction.
-func (g Gate) Admit(directory Directory, principal Principal, function Function) error {
+func (g Gate) Admit(directory Directory, principal Principal, function Permission) error {
 	if err := g.CheckTenant(directory, principal); err != nil {
 		return err
 	}

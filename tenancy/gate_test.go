@@ -45,13 +45,13 @@ func newHouse(t testing.TB) *house {
 	}
 	h.add(t, "t1", KeyLive, 1, nil)
 	h.add(t, "t1 test", KeyTest, 1, nil)
-	h.add(t, "t1 read", KeyLive, 1, func(r *KeyRecord) { r.AllowedFunctions, _ = OnlyFunctions("cypher.read", "key.write") })
-	h.add(t, "t1 none", KeyLive, 1, func(r *KeyRecord) { r.AllowedFunctions = FunctionSet{} })
+	h.add(t, "t1 read", KeyLive, 1, func(r *KeyRecord) { r.AllowedFunctions, _ = OnlyPermissions("cypher.read", "key.write") })
+	h.add(t, "t1 none", KeyLive, 1, func(r *KeyRecord) { r.AllowedFunctions = PermissionSet{} })
 	h.add(t, "t2", KeyLive, 2, nil)
 	h.add(t, "t3", KeyLive, 3, nil)
 	h.add(t, "t4 missing", KeyLive, 4, nil)
 	h.add(t, "op", KeyOperator, 0, nil)
-	h.add(t, "op listed", KeyOperator, 0, func(r *KeyRecord) { r.AllowedFunctions, _ = OnlyFunctions("cypher.read", "key.read") })
+	h.add(t, "op listed", KeyOperator, 0, func(r *KeyRecord) { r.AllowedFunctions, _ = OnlyPermissions("cypher.read", "key.read") })
 	h.add(t, "revoked", KeyLive, 1, func(r *KeyRecord) { *r = r.Revoked(500) })
 	h.add(t, "grace", KeyLive, 1, func(r *KeyRecord) { *r = r.Rotated(900, 200) })
 	h.add(t, "grace over", KeyLive, 1, func(r *KeyRecord) { *r = r.Rotated(700, 300) })
@@ -67,7 +67,7 @@ func (h *house) add(t testing.TB, name string, kind KeyKind, tenant uint64, chan
 		t.Fatal(err)
 	}
 	record := &KeyRecord{
-		AuthVersion: 7, AllowedFunctions: EveryFunction(), ID: part.ID, Kind: kind, Role: RoleTenant,
+		AuthVersion: 7, AllowedFunctions: EveryPermission(), ID: part.ID, Kind: kind, Role: RoleTenant,
 		SecretSHA256: part.SecretHash, Tenant: IDFromNumber(tenant),
 	}
 	if tenant == 0 {
@@ -172,7 +172,7 @@ func TestPrincipal_SaysWhoItIs(t *testing.T) {
 		t.Errorf("got %+v, want an operator without a tenant", operator)
 	}
 	nobody := Principal{}
-	for _, f := range append(Functions(), FunctionByPlan, FunctionAnyKey, Function{}) {
+	for _, f := range append(Permissions(), PermissionByPlan, PermissionAnyKey, Permission{}) {
 		if nobody.Allows(f) {
 			t.Errorf("the zero principal has the function %s", f)
 		}
@@ -183,30 +183,30 @@ func TestGate_Admit(t *testing.T) {
 	h := newHouse(t)
 	for _, c := range []struct {
 		key      string
-		function Function
+		function Permission
 		want     error
 	}{
-		{"t1", FunctionCypherRead, nil}, {"t1", FunctionMCPUpsertGraph, nil}, {"t1", FunctionAnyKey, nil}, {"t1", FunctionHealthRead, nil},
-		{"t1", FunctionKeyRead, ErrFunctionNotAllowed}, {"t1", FunctionByPlan, ErrFunctionNotAllowed},
-		{"t1", FunctionPeerForward, ErrFunctionNotAllowed}, {"t1", FunctionHiveHubEvents, ErrFunctionNotAllowed}, {"t1", Function{}, ErrFunctionNotAllowed},
-		{"t1 read", FunctionCypherRead, nil}, {"t1 read", FunctionCypherWrite, ErrFunctionNotAllowed},
-		{"t1 read", FunctionKeyWrite, ErrFunctionNotAllowed}, {"t1 read", FunctionHealthRead, ErrFunctionNotAllowed}, {"t1 read", FunctionAnyKey, nil},
-		{"t1 none", FunctionCypherRead, ErrFunctionNotAllowed}, {"t1 none", FunctionAnyKey, nil},
-		{"t2", FunctionCypherRead, ErrTenantSuspended}, {"t2", FunctionKeyRead, ErrTenantSuspended}, {"t2", FunctionAnyKey, ErrTenantSuspended},
-		{"op", FunctionKeyWrite, nil}, {"op", FunctionHealthRead, nil}, {"op", FunctionMCPListTenants, nil},
-		{"op", FunctionCypherRead, ErrFunctionNotAllowed}, {"op", FunctionMCPReadCypher, ErrFunctionNotAllowed}, {"op", FunctionStatsRead, ErrFunctionNotAllowed},
-		{"op listed", FunctionKeyRead, nil}, {"op listed", FunctionCypherRead, ErrFunctionNotAllowed}, {"op listed", FunctionHealthRead, ErrFunctionNotAllowed},
+		{"t1", PermissionCypherRead, nil}, {"t1", PermissionMCPUpsertGraph, nil}, {"t1", PermissionAnyKey, nil}, {"t1", PermissionHealthRead, nil},
+		{"t1", PermissionKeyRead, ErrPermissionNotAllowed}, {"t1", PermissionByPlan, ErrPermissionNotAllowed},
+		{"t1", PermissionPeerForward, ErrPermissionNotAllowed}, {"t1", PermissionHiveHubEvents, ErrPermissionNotAllowed}, {"t1", Permission{}, ErrPermissionNotAllowed},
+		{"t1 read", PermissionCypherRead, nil}, {"t1 read", PermissionCypherWrite, ErrPermissionNotAllowed},
+		{"t1 read", PermissionKeyWrite, ErrPermissionNotAllowed}, {"t1 read", PermissionHealthRead, ErrPermissionNotAllowed}, {"t1 read", PermissionAnyKey, nil},
+		{"t1 none", PermissionCypherRead, ErrPermissionNotAllowed}, {"t1 none", PermissionAnyKey, nil},
+		{"t2", PermissionCypherRead, ErrTenantSuspended}, {"t2", PermissionKeyRead, ErrTenantSuspended}, {"t2", PermissionAnyKey, ErrTenantSuspended},
+		{"op", PermissionKeyWrite, nil}, {"op", PermissionHealthRead, nil}, {"op", PermissionMCPListTenants, nil},
+		{"op", PermissionCypherRead, ErrPermissionNotAllowed}, {"op", PermissionMCPReadCypher, ErrPermissionNotAllowed}, {"op", PermissionStatsRead, ErrPermissionNotAllowed},
+		{"op listed", PermissionKeyRead, nil}, {"op listed", PermissionCypherRead, ErrPermissionNotAllowed}, {"op listed", PermissionHealthRead, ErrPermissionNotAllowed},
 	} {
 		err := Gate{}.Admit(h, principalNamed(t, h, c.key), c.function)
 		if !errors.Is(err, c.want) || (err == nil) != (c.want == nil) {
 			t.Errorf("%s for %s: got %v, want %v", c.key, c.function, err, c.want)
 		}
-		var refused *FunctionNotAllowedError
-		if c.want == ErrFunctionNotAllowed && (!errors.As(err, &refused) || refused.Function != c.function) {
+		var refused *PermissionNotAllowedError
+		if c.want == ErrPermissionNotAllowed && (!errors.As(err, &refused) || refused.Function != c.function) {
 			t.Errorf("%s for %s: got %v, want an error that names the function", c.key, c.function, err)
 		}
 	}
-	if err := (Gate{}).Admit(h, Principal{}, FunctionAnyKey); err != ErrAuthenticationRequired {
+	if err := (Gate{}).Admit(h, Principal{}, PermissionAnyKey); err != ErrAuthenticationRequired {
 		t.Errorf("the zero principal: got %v, want ErrAuthenticationRequired", err)
 	}
 }
@@ -219,12 +219,12 @@ func TestGate_SeesWhatHappenedToTheTenantSince(t *testing.T) {
 		want    error
 	}{{&Account{ID: IDFromNumber(1), Status: StatusSuspended}, ErrTenantSuspended}, {&Account{ID: IDFromNumber(1), Status: StatusDeleted}, ErrInvalidToken}, {&Account{ID: IDFromNumber(1)}, ErrTenantSuspended}} {
 		h.accounts[IDFromNumber(1)] = c.account
-		if err := (Gate{}).Admit(h, principal, FunctionCypherRead); !errors.Is(err, c.want) {
+		if err := (Gate{}).Admit(h, principal, PermissionCypherRead); !errors.Is(err, c.want) {
 			t.Errorf("status %q: got %v, want %v", c.account.Status, err, c.want)
 		}
 	}
 	delete(h.accounts, IDFromNumber(1))
-	if err := (Gate{}).Admit(h, principal, FunctionCypherRead); err != ErrInvalidToken {
+	if err := (Gate{}).Admit(h, principal, PermissionCypherRead); err != ErrInvalidToken {
 		t.Errorf("a missing account: got %v, want ErrInvalidToken", err)
 	}
 }
@@ -293,11 +293,11 @@ func TestPrincipal_IsATenantsOrAnOperators(t *testing.T) {
 		if err != nil {
 			return
 		}
-		for _, f := range append(Functions(), FunctionByPlan) {
+		for _, f := range append(Permissions(), PermissionByPlan) {
 			if !principal.Allows(f) {
 				continue
 			}
-			if f.Authenticator() != ByKey || f.Administrative() != principal.Operator() && !(principal.Operator() && f == FunctionHealthRead) {
+			if f.Authenticator() != ByKey || f.Administrative() != principal.Operator() && !(principal.Operator() && f == PermissionHealthRead) {
 				t.Fatalf("%+v has the function %s", principal, f)
 			}
 			if principal.Operator() != principal.Tenant().IsZero() {
@@ -314,7 +314,7 @@ func TestGate_AllocatesNothing(t *testing.T) {
 	var directory Directory = h
 	allocations := testing.AllocsPerRun(1000, func() {
 		principal, err := gate.Authenticate(directory, ParseCredential(valid), 1000)
-		if err != nil || gate.Admit(directory, principal, FunctionCypherRead) != nil {
+		if err != nil || gate.Admit(directory, principal, PermissionCypherRead) != nil {
 			t.Fatal(err)
 		}
 		if _, err := gate.Authenticate(directory, ParseCredential(unknown), 1000); err != ErrInvalidToken {
@@ -349,7 +349,7 @@ func BenchmarkGate(b *testing.B) {
 	b.Run("admit", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			if err := gate.Admit(h, principal, FunctionCypherRead); err != nil {
+			if err := gate.Admit(h, principal, PermissionCypherRead); err != nil {
 				b.Fatal(err)
 			}
 		}

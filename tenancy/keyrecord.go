@@ -34,7 +34,7 @@ type KeyRecord struct {
 	// ExpiresAtMs is when the key expires.
 	ExpiresAtMs int64 `msgpack:"expires_at_ms"`
 	// AllowedFunctions limits what the key may do.
-	AllowedFunctions FunctionSet `msgpack:"functions"`
+	AllowedFunctions PermissionSet `msgpack:"functions"`
 	// GraceUntilMs is until when a rotated key keeps working. It has no meaning unless RevokedAtMs is set.
 	GraceUntilMs int64 `msgpack:"grace_until_ms"`
 	// ID is the key's public id.

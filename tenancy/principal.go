@@ -8,7 +8,7 @@ type Principal struct {
 	tenant      ID
 	authVersion uint64
 	role        Role
-	allowed     functionBits
+	allowed     permissionBits
 	binding     Binding
 	hubKeyID    string
 }
@@ -31,7 +31,7 @@ func derivedPrincipal(record, parent *KeyRecord, account *Account, nowMs int64) 
 	}
 	p, err := ownPrincipal(record, account, nowMs)
 	p.hubKeyID = above.hubKeyID
-	p.allowed = p.allowed.and(above.allowed).without(FunctionKeyDerive)
+	p.allowed = p.allowed.and(above.allowed).without(PermissionKeyDerive)
 	return p, err
 }
 
@@ -53,7 +53,7 @@ func ownPrincipal(record *KeyRecord, account *Account, nowMs int64) (Principal, 
 // withheld reports whether this is a key of HiveHub to which the hub gives no permission, as when it does not know the key. Such a key
 // is invalid like a revoked one, but only until the hub has it again.
 func (r *KeyRecord) withheld() bool {
-	var none functionBits
+	var none permissionBits
 	return r.Narrowing.HubID != "" && r.AllowedFunctions.effective(r.Role) == none
 }
 
@@ -89,17 +89,17 @@ func (p Principal) Role() Role { return p.role }
 // Operator reports whether the key belongs to an operator.
 func (p Principal) Operator() bool { return p.role == RoleOperator }
 
-// Allows reports whether the key has the function. Every principal but the zero one has FunctionAnyKey; none has
-// FunctionByPlan or a function that keys cannot have.
-func (p Principal) Allows(f Function) bool {
-	if f == FunctionAnyKey {
+// Allows reports whether the key has the function. Every principal but the zero one has PermissionAnyKey; none has
+// PermissionByPlan or a function that keys cannot have.
+func (p Principal) Allows(f Permission) bool {
+	if f == PermissionAnyKey {
 		return !p.IsZero()
 	}
 	return p.allowed.has(f)
 }
 
 // Within returns the principal with only those of its functions that the set also grants.
-func (p Principal) Within(set FunctionSet) Principal {
+func (p Principal) Within(set PermissionSet) Principal {
 	p.allowed = p.allowed.and(set.effective(p.role))
 	return p
 }

@@ -20,7 +20,7 @@ import (
 var rewrite = flag.Bool("rewrite", false, "write golden files that do not exist yet")
 
 func sampleKey() *KeyRecord {
-	functions, err := OnlyFunctions("tx", "cypher.read", "future.function")
+	functions, err := OnlyPermissions("tx", "cypher.read", "future.function")
 	if err != nil {
 		panic(err)
 	}
@@ -39,7 +39,7 @@ func sampleDerivedKey() *KeyRecord {
 
 func sampleOperatorKey() *KeyRecord {
 	return &KeyRecord{
-		AuthVersion: 1, CreatedAtMs: 1, AllowedFunctions: EveryFunction(), ID: "zzzzzzzzzzzzzzzz", Kind: KeyOperator,
+		AuthVersion: 1, CreatedAtMs: 1, AllowedFunctions: EveryPermission(), ID: "zzzzzzzzzzzzzzzz", Kind: KeyOperator,
 		Name: "operator", Role: RoleOperator, SecretSHA256: HashSecret("golden operator"),
 	}
 }
@@ -102,10 +102,10 @@ func TestRecords_EmbedInCommands(t *testing.T) {
 		Account  *Account
 		Nothing  *KeyRecord
 		Limits   Limits
-		Set      FunctionSet
+		Set      PermissionSet
 		Usage    Usage
 	}
-	want := command{*sampleKey(), sampleOperatorKey(), sampleAccount(), nil, Limits{Burst: NoLimit()}, EveryFunction(), Usage{1, 2, 3, 4}}
+	want := command{*sampleKey(), sampleOperatorKey(), sampleAccount(), nil, Limits{Burst: NoLimit()}, EveryPermission(), Usage{1, 2, 3, 4}}
 	data, err := msgpack.Marshal(want)
 	if err != nil {
 		t.Fatal(err)
@@ -133,7 +133,7 @@ func TestRecords_TagsAreSorted(t *testing.T) {
 }
 
 func drawKeyRecord(t *rapid.T) *KeyRecord {
-	set, err := FunctionSetOf(drawList(t))
+	set, err := PermissionSetOf(drawList(t))
 	if err != nil {
 		t.Fatal(err)
 	}

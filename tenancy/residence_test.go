@@ -37,9 +37,9 @@ type model struct {
 	writes   uint8
 }
 
-func (m *model) residence(id CellID) Residence {
+func (m *model) residence(id CellID) Ownership {
 	c := m.cells[id]
-	return Residence{Phase: c.phase, Epoch: uint64(c.epoch), Move: uint64(c.move), Owner: c.owner, Target: c.target}
+	return Ownership{Phase: c.phase, Epoch: uint64(c.epoch), Move: uint64(c.move), Owner: c.owner, Target: c.target}
 }
 
 func (m *model) step(id CellID, s Step) bool {

@@ -137,11 +137,11 @@ func (r Restriction) Only(names []string) Restriction {
 
 // restrictedBits is the most that a caller with a data role can have. Each of these reads only the role's view, where a
 // frontend's table marks it so.
-var restrictedBits = bitsWhere(func(f Function) bool {
-	return slices.Contains([]Function{
-		FunctionCypherRead, FunctionSchemaRead, FunctionStatsRead, FunctionTx, FunctionHealthRead,
-		FunctionMCPReadCypher, FunctionMCPExplainCypher, FunctionMCPGetSchema, FunctionMCPGetStats,
-		FunctionMCPFindNodes, FunctionMCPGetNeighbors, FunctionMCPFindPath,
+var restrictedBits = bitsWhere(func(f Permission) bool {
+	return slices.Contains([]Permission{
+		PermissionCypherRead, PermissionSchemaRead, PermissionStatsRead, PermissionTx, PermissionHealthRead,
+		PermissionMCPReadCypher, PermissionMCPExplainCypher, PermissionMCPGetSchema, PermissionMCPGetStats,
+		PermissionMCPFindNodes, PermissionMCPGetNeighbors, PermissionMCPFindPath,
 	}, f)
 })
 

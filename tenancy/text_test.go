@@ -24,7 +24,7 @@ func TestTexts_InvalidOnesChangeNothing(t *testing.T) {
 	if _, err := ParseID("acme"); !errors.As(err, &syntax) || !strings.Contains(err.Error(), `"acme"`) {
 		t.Errorf("got %v, want an IDSyntaxError with the text", err)
 	}
-	set, err := OnlyFunctions("tx", "cypher.read", "tx")
+	set, err := OnlyPermissions("tx", "cypher.read", "tx")
 	if names := set.Names(); err != nil || !slices.Equal(names, []string{"cypher.read", "tx"}) {
 		t.Errorf("got names %v and error %v, want cypher.read and tx", names, err)
 	}

@@ -18,7 +18,7 @@ import (
 
 // Config holds what a gate depends on. All fields but Control and Tokens are required.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	Leader  *leader.Leader
 	Meter   *meter.Meter
@@ -78,13 +78,13 @@ func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, e
 }
 
 // observing lists the functions by which an operator looks at a node. None changes anything or reads a tenant's graph.
-var observing = map[tenancy.Function]bool{
-	tenancy.FunctionHealthRead: true, tenancy.FunctionMetricsRead: true, tenancy.FunctionClusterRead: true, tenancy.FunctionAuditAdmin: true,
+var observing = map[tenancy.Permission]bool{
+	tenancy.PermissionHealthRead: true, tenancy.PermissionMetricsRead: true, tenancy.PermissionClusterRead: true, tenancy.PermissionAuditAdmin: true,
 }
 
 // Observer is the exception to R5, for a request that Authenticate has refused as stale: by the keys that this node knew
 // last, an operator may still look at it. The principal must be used for that function only.
-func (g *Gate) Observer(credential string, function tenancy.Function) (tenancy.Principal, bool) {
+func (g *Gate) Observer(credential string, function tenancy.Permission) (tenancy.Principal, bool) {
 	principal, err := g.rules.Authenticate(g.config.Machine.Registry(), tenancy.ParseCredential(credential), g.config.Node.NowMs())
 	if err != nil || !principal.Operator() || !observing[function] {
 		return tenancy.Principal{}, false
@@ -160,7 +160,7 @@ func (g *Gate) staleness() tenancy.Staleness {
 }
 
 // Allow checks that the principal may use a function. Errors are *apierror.Error.
-func (g *Gate) Allow(p tenancy.Principal, function tenancy.Function) error {
+func (g *Gate) Allow(p tenancy.Principal, function tenancy.Permission) error {
 	if err := g.Check(p, function); err != nil {
 		return g.Explain(err)
 	}
@@ -168,7 +168,7 @@ func (g *Gate) Allow(p tenancy.Principal, function tenancy.Function) error {
 }
 
 // Check is the only place that checks a function: the key must have it, and the control plane must allow it.
-func (g *Gate) Check(p tenancy.Principal, function tenancy.Function) error {
+func (g *Gate) Check(p tenancy.Principal, function tenancy.Permission) error {
 	if err := g.rules.CheckFunction(p, function); err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (g *Gate) Check(p tenancy.Principal, function tenancy.Function) error {
 }
 
 // CheckControl refuses what may not continue because the control plane has been out of contact for too long.
-func (g *Gate) CheckControl(p tenancy.Principal, function tenancy.Function) error {
+func (g *Gate) CheckControl(p tenancy.Principal, function tenancy.Permission) error {
 	if g.config.Control == nil || p.Tenant().IsZero() {
 		return nil
 	}
@@ -226,7 +226,7 @@ func (g *Gate) principalAgain(registry *fsm.Registry, keyID string, authVersion 
 
 // Recheck checks again, with a newer registry, a principal that was admitted earlier. A strong read calls it once this node
 // has caught up, so a revoked key reads nothing on any node, however late the node hears of the revocation.
-func (g *Gate) Recheck(registry *fsm.Registry, keyID string, authVersion uint64, function tenancy.Function) error {
+func (g *Gate) Recheck(registry *fsm.Registry, keyID string, authVersion uint64, function tenancy.Permission) error {
 	principal, err := g.principalAgain(registry, keyID, authVersion)
 	if err != nil {
 		return err
@@ -235,7 +235,7 @@ func (g *Gate) Recheck(registry *fsm.Registry, keyID string, authVersion uint64,
 }
 
 // Registry returns the registry as a strong read sees it, if the principal may use the function. Errors are *apierror.Error.
-func (g *Gate) Registry(ctx context.Context, p tenancy.Principal, function tenancy.Function) (*fsm.Registry, error) {
+func (g *Gate) Registry(ctx context.Context, p tenancy.Principal, function tenancy.Permission) (*fsm.Registry, error) {
 	if err := g.Check(p, function); err != nil {
 		return nil, g.Explain(err)
 	}

@@ -42,7 +42,7 @@ func SizeLimitOfNode(queryMemoryBytes int64) SizeLimit {
 
 // SizePolicy gives the limits of one node.
 type SizePolicy struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    SizeLimit
 	// ByPlan is true unless http.max_body_bytes is given.
 	ByPlan bool

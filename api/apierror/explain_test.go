@@ -31,7 +31,7 @@ func TestExplain_CodesOfRareErrors(t *testing.T) {
 		{&fsm.IndexError{}, apierror.DatabaseUnavailable}, {&fsm.TooBigError{}, apierror.DatabaseUnavailable}, {&fsm.TooBigError{Growth: true}, apierror.Overloaded},
 		{&graph.LimitError{}, apierror.QueryLimitExceeded}, {&tx.LimitError{}, apierror.QueryLimitExceeded}, {context.Canceled, apierror.QueryLimitExceeded},
 		{context.DeadlineExceeded, apierror.QueryLimitExceeded}, {writequeue.ErrExpired, apierror.QueryLimitExceeded}, {&cypher.LimitError{Limit: "memory", Value: 1}, apierror.QueryLimitExceeded},
-		{&tenancy.FunctionNameError{Name: "no.such"}, apierror.BadRequest}, {&tenancy.FunctionNameError{Name: "backup", Known: true}, apierror.BadRequest},
+		{&tenancy.PermissionNameError{Name: "no.such"}, apierror.BadRequest}, {&tenancy.PermissionNameError{Name: "backup", Known: true}, apierror.BadRequest},
 		{&tenancy.DatabaseNameError{Name: "No"}, apierror.BadRequest}, {&tenancy.UnknownPlanError{Plan: "golden"}, apierror.BadRequest},
 		{&cypher.Error{Type: cypher.SyntaxError, Detail: cypher.DetailAlreadyExists}, apierror.AlreadyExists},
 	} {

@@ -39,7 +39,7 @@ type Options struct {
 	// Bolt, RPC and MCP adjust the frontends where no setting does; each may be nil.
 	Bolt func(*bolt.Config)
 	RPC  func(*rpc.Config)
-	MCP  func(*mcp.Door)
+	MCP  func(*mcp.Handler)
 	// Store is the first value of each node's Store.
 	Store fsm.StoreOptions
 	// Syncs lets the nodes' syncs and allocations reach their file systems. Most tests need neither: they do not lose the page cache.
@@ -238,7 +238,7 @@ func (c *Cluster) TenantWith(t testing.TB, spec tenants.Spec) (account tenancy.A
 		t.Fatal(err)
 	}
 	made, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{
-		Tenant: account.ID.String(), Name: spec.Name, Functions: tenancy.EveryFunction(),
+		Tenant: account.ID.String(), Name: spec.Name, Functions: tenancy.EveryPermission(),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -65,7 +65,7 @@ func (n *Node) environment(faults *Logged) node.Environment {
 		Exit: func(code int) { panic(fmt.Sprintf("%s exits with %d:\n%s", n.Name, code, faults)) },
 		Overrides: node.Overrides{
 			Raft: n.overrideRaft, Service: n.overrideService, Bolt: o.Bolt, RPC: o.RPC, MCP: o.MCP,
-			Applier: func(m *fsm.Machine) raft.Machine { return &GatedMachine{Machine: m, Gate: n.Gate} },
+			Applier: func(m *fsm.StateMachine) raft.Machine { return &GatedMachine{StateMachine: m, Gate: n.Gate} },
 		},
 	}
 	if o.Control != nil {

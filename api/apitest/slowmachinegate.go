@@ -58,18 +58,18 @@ func (g *ApplyGate) pass() {
 
 // GatedMachine wraps a state machine so that Raft's calls of Apply wait at a ApplyGate.
 type GatedMachine struct {
-	*fsm.Machine
+	*fsm.StateMachine
 	Gate *ApplyGate
 }
 
 // Apply implements hraft.FSM.
 func (m *GatedMachine) Apply(entry *hraft.Log) any {
 	m.Gate.pass()
-	return m.Machine.Apply(entry)
+	return m.StateMachine.Apply(entry)
 }
 
 // ApplyBatch implements hraft.BatchingFSM.
 func (m *GatedMachine) ApplyBatch(entries []*hraft.Log) []any {
 	m.Gate.pass()
-	return m.Machine.ApplyBatch(entries)
+	return m.StateMachine.ApplyBatch(entries)
 }

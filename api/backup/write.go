@@ -27,7 +27,7 @@ type Header struct {
 	Time  time.Time `json:"time"`
 	// Tenant is set if the backup has only that one.
 	Tenant string `json:"tenant_id,omitempty"`
-	// Service is the fsm.Machine.Service of an export, whose records do not tell it. Release 0.22.0 and earlier leave it empty.
+	// Service is the fsm.StateMachine.Service of an export, whose records do not tell it. Release 0.22.0 and earlier leave it empty.
 	Service string `json:"service,omitempty"`
 	// Written says that the tenant of an export has been written since its cluster was restored, or that there was no restore.
 	Written bool `json:"written,omitempty"`
@@ -55,7 +55,7 @@ const chunkPrefix = sha256.Size + 4
 
 // Write writes a full backup of a machine or, unless only is zero, of one tenant. It calls out once for each chunk, and not at
 // all if the machine refuses a dump. now tells the moment of the machine's state.
-func Write(out io.Writer, machine *fsm.Machine, only tenancy.ID, now func() time.Time) (err error) {
+func Write(out io.Writer, machine *fsm.StateMachine, only tenancy.ID, now func() time.Time) (err error) {
 	stamp, err := machine.Directory().Status(only) // first, so that it is never newer than the records
 	if err != nil {
 		return err

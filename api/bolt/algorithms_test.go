@@ -38,7 +38,7 @@ func (w *world) want(driver neo4j.Driver, query, part string) {
 }
 
 // driverOf connects with a new key of a tenant.
-func (w world) driverOf(n *apitest.Node, tenant string, functions tenancy.FunctionSet) neo4j.Driver {
+func (w world) driverOf(n *apitest.Node, tenant string, functions tenancy.PermissionSet) neo4j.Driver {
 	key, err := n.Service.Components().Keys.Create(w.context, w.cluster.Operator(w.t, n), keys.Spec{Tenant: tenant, Name: "k", Functions: functions})
 	w.must(err)
 	w.key = key.Text
@@ -69,9 +69,9 @@ func TestProjections_AreReachedFromAnyNodeByTheirDatabaseAlone(t *testing.T) {
 	w.want(driver, "USE other RETURN gds.graph.exists('g')", "false")
 	w.want(driver, "USE system CALL gds.graph.list() YIELD graphName RETURN count(*)", "0")
 	stranger, _ := w.cluster.Tenant(t, "stranger")
-	w.want(w.driverOf(follower, stranger.ID.String(), tenancy.EveryFunction()), components, "Neo.ClientError.Procedure.ProcedureCallFailed")
+	w.want(w.driverOf(follower, stranger.ID.String(), tenancy.EveryPermission()), components, "Neo.ClientError.Procedure.ProcedureCallFailed")
 
-	reads, err := tenancy.OnlyFunctions("cypher.read")
+	reads, err := tenancy.OnlyPermissions("cypher.read")
 	w.must(err)
 	reader := w.driverOf(follower, apitest.Authenticate(t, follower, w.key).Tenant().String(), reads)
 	w.want(reader, "CALL gds.degree.mutate('g', {mutateProperty: 'd'}) YIELD nodePropertiesWritten RETURN *", "100")
@@ -98,7 +98,7 @@ func TestAlgorithms_KeepThePlansLimits(t *testing.T) {
 	limits := tenancy.Limits{MaxRelationships: tenancy.LimitOf(150), MaxQueryMemoryBytes: tenancy.LimitOf(4 << 20), RequestsPerSecond: tenancy.LimitOf(1000), Burst: tenancy.LimitOf(1000)}
 	tenant, err := n.Service.Components().Tenants.Create(w.context, w.cluster.Operator(t, n), tenants.Spec{Name: "small", Plan: "free", Limits: limits})
 	w.must(err)
-	driver := w.driverOf(n, tenant.ID.String(), tenancy.EveryFunction())
+	driver := w.driverOf(n, tenant.ID.String(), tenancy.EveryPermission())
 	w.run(driver, ring)
 	w.run(driver, "CALL gds.graph.project('g', 'N', 'R')")
 	w.want(driver, "CALL gds.allShortestPaths.dijkstra.write('g', {sourceNode: 1, writeRelationshipType: 'P'})", "Quota.StorageExceeded")

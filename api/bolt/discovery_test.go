@@ -52,7 +52,7 @@ func TestDiscovery_AnswersForTheKey(t *testing.T) {
 		"cypher.read cypher.write schema.read":    "[access match write token show_index show_constraint] [neo4j]",
 		"cypher.read schema.write database.write": "[access traverse read create_index drop_index create_constraint drop_constraint create_database drop_database] [neo4j *]",
 	} {
-		only, err := tenancy.OnlyFunctions(strings.Fields(permissions)...)
+		only, err := tenancy.OnlyPermissions(strings.Fields(permissions)...)
 		if err != nil {
 			t.Fatal(err)
 		}

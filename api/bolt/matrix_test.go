@@ -19,19 +19,19 @@ import (
 const forbidden, expired = "FAILURE Security.Forbidden", "FAILURE " + codeUnauthorized
 
 // statementOf has a statement for each function that a plan can need.
-var statementOf = map[tenancy.Function]string{
-	tenancy.FunctionCypherRead:    "MATCH (n) RETURN count(n)",
-	tenancy.FunctionCypherWrite:   "CREATE (:Walked)",
-	tenancy.FunctionSchemaRead:    "SHOW INDEXES",
-	tenancy.FunctionSchemaWrite:   "DROP INDEX none IF EXISTS",
-	tenancy.FunctionDatabaseWrite: "DROP DATABASE none IF EXISTS",
+var statementOf = map[tenancy.Permission]string{
+	tenancy.PermissionCypherRead:    "MATCH (n) RETURN count(n)",
+	tenancy.PermissionCypherWrite:   "CREATE (:Walked)",
+	tenancy.PermissionSchemaRead:    "SHOW INDEXES",
+	tenancy.PermissionSchemaWrite:   "DROP INDEX none IF EXISTS",
+	tenancy.PermissionDatabaseWrite: "DROP DATABASE none IF EXISTS",
 }
 
 // sample is a valid use of a request, after a login.
 type sample struct {
 	name string
 	// needs are the functions of which a key must have one.
-	needs []tenancy.Function
+	needs []tenancy.Permission
 	send  func(c *rawClient)
 }
 
@@ -42,10 +42,10 @@ func samples(t *testing.T) (all []sample) {
 		switch tag {
 		case tagRun:
 			for f, text := range statementOf {
-				all = append(all, sample{text, []tenancy.Function{f}, func(c *rawClient) { c.send(tag, value.String(text), options(), options()) }})
+				all = append(all, sample{text, []tenancy.Permission{f}, func(c *rawClient) { c.send(tag, value.String(text), options(), options()) }})
 			}
 			large := options("x", value.String(strings.Repeat("x", 100<<10)))
-			all = append(all, sample{"a large RUN", []tenancy.Function{tenancy.FunctionCypherRead}, func(c *rawClient) {
+			all = append(all, sample{"a large RUN", []tenancy.Permission{tenancy.PermissionCypherRead}, func(c *rawClient) {
 				c.send(tag, value.String("RETURN 1"), large, options())
 			}})
 		case tagBegin:
@@ -76,12 +76,12 @@ func (m *matrix) newKey(spec keys.Spec) keys.Issued {
 	return made
 }
 
-func (m *matrix) keyWith(functions []tenancy.Function) string {
+func (m *matrix) keyWith(functions []tenancy.Permission) string {
 	var names []string
 	for _, f := range functions {
 		names = append(names, f.Name())
 	}
-	only, err := tenancy.OnlyFunctions(names...)
+	only, err := tenancy.OnlyPermissions(names...)
 	m.must(err)
 	return m.newKey(keys.Spec{Tenant: m.tenant, Functions: only}).Text
 }
@@ -93,7 +93,7 @@ func (m *matrix) loginWith(key string) *rawClient {
 
 // losers returns a key and a tenant's key that are valid until lose is called.
 func (m *matrix) losers(name string) (revoked, suspended string, lose func()) {
-	key := m.newKey(keys.Spec{Tenant: m.tenant, Functions: tenancy.EveryFunction()})
+	key := m.newKey(keys.Spec{Tenant: m.tenant, Functions: tenancy.EveryPermission()})
 	account, suspended := m.cluster.Tenant(m.t, name)
 	return key.Text, suspended, func() {
 		_, err := m.node.Service.Components().Keys.Revoke(m.context, m.operator, key.Record.ID)
@@ -168,7 +168,7 @@ func TestLargeMessage_IsNotDecodedForASuspendedTenant(t *testing.T) {
 
 // walk returns the number of refusals.
 func (m *matrix) walk(s sample, spareTenant string) int {
-	others := slices.DeleteFunc(tenancy.Functions(), func(f tenancy.Function) bool {
+	others := slices.DeleteFunc(tenancy.Permissions(), func(f tenancy.Permission) bool {
 		return !f.Grantable() || f.Administrative() || slices.Contains(s.needs, f)
 	})
 	revoked, suspended, lose := m.losers(spareTenant)
@@ -193,10 +193,10 @@ func (m *matrix) walk(s sample, spareTenant string) int {
 		m.t.Errorf("%s: a refused request changed data", s.name)
 	}
 	for _, f := range s.needs {
-		client := m.loginWith(m.keyWith([]tenancy.Function{f}))
+		client := m.loginWith(m.keyWith([]tenancy.Permission{f}))
 		s.send(client)
 		client.expect("SUCCESS")
-		if s.name == statementOf[tenancy.FunctionCypherWrite] { // it must be over before the next digests
+		if s.name == statementOf[tenancy.PermissionCypherWrite] { // it must be over before the next digests
 			client.send(tagDiscard, options("n", -1))
 			client.expect("SUCCESS")
 		}
@@ -208,7 +208,7 @@ func (m *matrix) walk(s sample, spareTenant string) int {
 // walkOpenTransactions: a key that loses its right within a transaction can neither go on nor commit.
 func (m *matrix) walkOpenTransactions() int {
 	revoked, suspended, lose := m.losers("interrupted")
-	write := value.String(statementOf[tenancy.FunctionCypherWrite])
+	write := value.String(statementOf[tenancy.PermissionCypherWrite])
 	var clients []*rawClient
 	for _, key := range []string{revoked, suspended, revoked, suspended} {
 		c := m.loginWith(key)

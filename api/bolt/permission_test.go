@@ -21,21 +21,21 @@ func TestPermissions_AreThoseOfTheKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	statements := []struct {
-		needs tenancy.Function
+		needs tenancy.Permission
 		text  string
 	}{
-		{tenancy.FunctionCypherRead, "MATCH (n) RETURN count(n)"},
-		{tenancy.FunctionCypherWrite, "CREATE (n) DELETE n"},
-		{tenancy.FunctionCypherWrite, "CALL { CREATE (n) DELETE n }"},
-		{tenancy.FunctionSchemaRead, "SHOW INDEXES"},
-		{tenancy.FunctionSchemaWrite, "DROP INDEX none IF EXISTS"},
-		{tenancy.FunctionSchemaWrite, "EXPLAIN CALL db.index.vector.createNodeIndex('v', 'N', 'v', 2, 'cosine')"},
-		{tenancy.FunctionDatabaseWrite, "DROP DATABASE none IF EXISTS"},
+		{tenancy.PermissionCypherRead, "MATCH (n) RETURN count(n)"},
+		{tenancy.PermissionCypherWrite, "CREATE (n) DELETE n"},
+		{tenancy.PermissionCypherWrite, "CALL { CREATE (n) DELETE n }"},
+		{tenancy.PermissionSchemaRead, "SHOW INDEXES"},
+		{tenancy.PermissionSchemaWrite, "DROP INDEX none IF EXISTS"},
+		{tenancy.PermissionSchemaWrite, "EXPLAIN CALL db.index.vector.createNodeIndex('v', 'N', 'v', 2, 'cosine')"},
+		{tenancy.PermissionDatabaseWrite, "DROP DATABASE none IF EXISTS"},
 	}
-	for _, granted := range []tenancy.Function{
-		tenancy.FunctionCypherRead, tenancy.FunctionCypherWrite, tenancy.FunctionSchemaRead, tenancy.FunctionSchemaWrite, tenancy.FunctionDatabaseWrite, tenancy.FunctionStatsRead,
+	for _, granted := range []tenancy.Permission{
+		tenancy.PermissionCypherRead, tenancy.PermissionCypherWrite, tenancy.PermissionSchemaRead, tenancy.PermissionSchemaWrite, tenancy.PermissionDatabaseWrite, tenancy.PermissionStatsRead,
 	} {
-		only, err := tenancy.OnlyFunctions(granted.Name())
+		only, err := tenancy.OnlyPermissions(granted.Name())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -131,7 +131,7 @@ func (r *result) pass(row []byte) error {
 	if !r.discard {
 		return r.session.out.addFor(r.load, row)
 	}
-	if r.credit == everything && r.session.current.Permission == tenancy.FunctionCypherRead {
+	if r.credit == everything && r.session.current.Permission == tenancy.PermissionCypherRead {
 		return &statement.EnoughError{Rows: r.count}
 	}
 	return nil
@@ -177,7 +177,7 @@ func (r *result) await() error {
 	}
 	err := r.session.in.await(ended)
 	_ = conn.SetReadDeadline(time.Time{}) // a lost connection shows at the next message
-	if err == running.ErrStopping && r.session.current.Permission != tenancy.FunctionCypherRead && !r.session.tx.mayHoldLocks() {
+	if err == running.ErrStopping && r.session.current.Permission != tenancy.PermissionCypherRead && !r.session.tx.mayHoldLocks() {
 		r.detached = true // the write has been applied, and must not fail with an error that drivers retry
 		return nil
 	} else if err != nil {

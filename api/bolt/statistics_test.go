@@ -163,7 +163,7 @@ func TestStatistics_BelongToOneDatabaseAndRankAcrossTenants(t *testing.T) {
 	if text := w.post(n, "/cypher", bigKey, "USE second "+retrieve); strings.Contains(text, "Order") || !strings.Contains(text, "USE second RETURN ?") {
 		t.Errorf("the second database has %s", text)
 	}
-	reader, err := tenancy.OnlyFunctions("cypher.read")
+	reader, err := tenancy.OnlyPermissions("cypher.read")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,7 +35,7 @@ const (
 
 // copyState is what a correction depends on, besides the directory.
 type copyState struct {
-	tenancy.Residence
+	tenancy.Ownership
 	self tenancy.CellID
 	// restored says that the copy is as a restore has left it, and is not served.
 	restored bool

@@ -51,7 +51,7 @@ func (p *placement) deleted() bool { return p.RevisionMs != 0 && !p.Named }
 
 // directory serves the directory, at the home.
 type directory struct {
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	rooms   *rooms
 	propose func(context.Context, command.Command) (fsm.Result, error)
 	// catchUp waits until this node has applied all that was acknowledged.

@@ -43,7 +43,7 @@ const (
 type CourierConfig struct {
 	Log     *audit.Log // nil if nothing is recorded
 	Node    *raft.Node
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Cells   *Service
 	// Requests returns the number of requests in progress.
 	Requests func() int64
@@ -78,8 +78,8 @@ const (
 // NewCourier returns a courier and registers its calls.
 func NewCourier(config CourierConfig) *Courier {
 	c := &Courier{CourierConfig: config, flushes: make(chan chan error)}
-	c.Node.HandleCall(methodInherit, tenancy.FunctionPeerAudit, c.serveInherit)
-	c.Node.HandleCall(methodFlush, tenancy.FunctionPeerAudit, c.serveFlush)
+	c.Node.HandleCall(methodInherit, tenancy.PermissionPeerAudit, c.serveInherit)
+	c.Node.HandleCall(methodFlush, tenancy.PermissionPeerAudit, c.serveFlush)
 	c.Cells.ServeHandover(c.serveCell, c.flushCell)
 	return c
 }

@@ -59,7 +59,7 @@ type relayed struct {
 
 func newLinks(c *Config, link *Link) *links {
 	l := &links{Config: c, link: link, handlers: map[string]handler{}}
-	c.Node.HandleCall(methodRelay, tenancy.FunctionPeerForward, l.serveRelayed)
+	c.Node.HandleCall(methodRelay, tenancy.PermissionPeerForward, l.serveRelayed)
 	return l
 }
 

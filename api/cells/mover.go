@@ -146,7 +146,7 @@ func (m *mover) attempt(ctx context.Context, id tenancy.ID) {
 }
 
 // prepare finds a target, and gets a slot and an epoch for an attempt. It waits while the home cannot grant one.
-func (m *mover) prepare(ctx context.Context, j *job, residence tenancy.Residence) (*attempt, error) {
+func (m *mover) prepare(ctx context.Context, j *job, residence tenancy.Ownership) (*attempt, error) {
 	a := &attempt{mover: m, job: j, from: m.Machine.Registry().Location(j.tenant)}
 	for {
 		cells, err := m.listCells(ctx)

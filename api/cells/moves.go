@@ -11,7 +11,7 @@ import (
 )
 
 // listMoves asks a cell's own leader about the move of a tenant, or with the zero id about all.
-var listMoves = method[tenancy.ID, []Whereabouts]{name: "moves"}
+var listMoves = method[tenancy.ID, []MoveStatus]{name: "moves"}
 
 // Move asks for a tenant to be moved to a cell with a name or label; "" for the one with the most room among those like its own.
 type Move struct {
@@ -19,7 +19,7 @@ type Move struct {
 	Label  string
 }
 
-func isLeaving(r tenancy.Residence) bool { return r.Phase.Owns() && r.Phase != tenancy.PhaseResident }
+func isLeaving(r tenancy.Ownership) bool { return r.Phase.Owns() && r.Phase != tenancy.PhaseResident }
 
 // Move begins a move, in the tenant's cell, unless no cell can take the tenant. Repeating it changes nothing.
 func (a *Admin) Move(ctx context.Context, m Move) (none struct{}, err error) {
@@ -77,9 +77,9 @@ func (m *mover) cancel(ctx context.Context, id tenancy.ID) (err error) {
 	return err
 }
 
-// Whereabouts is a tenant's cell, and the state of its move.
-type Whereabouts struct {
-	tenancy.Residence
+// MoveStatus is a tenant's cell, and the state of its move.
+type MoveStatus struct {
+	tenancy.Ownership
 	Tenant tenancy.ID
 	// Cell names the cell that owns the tenant. TargetName names the cell to which the running attempt copies, or is "".
 	Cell, TargetName string
@@ -88,10 +88,10 @@ type Whereabouts struct {
 	PausedDatabases int `msgpack:"-"`
 }
 
-// Whereabouts describes a tenant as a registry has it, with the progress that the leader knows. Any node answers.
-func (a *Admin) Whereabouts(ctx context.Context, registry *fsm.Registry, id tenancy.ID) (Whereabouts, error) {
+// MoveStatus describes a tenant as a registry has it, with the progress that the leader knows. Any node answers.
+func (a *Admin) Whereabouts(ctx context.Context, registry *fsm.Registry, id tenancy.ID) (MoveStatus, error) {
 	if !registry.Cells().Member() {
-		return Whereabouts{}, errNoCells
+		return MoveStatus{}, errNoCells
 	}
 	w := a.whereabouts(registry, id)
 	for _, at := range a.Machine.Expiries().Paused() {
@@ -99,7 +99,7 @@ func (a *Admin) Whereabouts(ctx context.Context, registry *fsm.Registry, id tena
 			w.PausedDatabases++
 		}
 	}
-	if isLeaving(w.Residence) || a.draining() {
+	if isLeaving(w.Ownership) || a.draining() {
 		// The rest of the answer holds without the progress.
 		if known, err := listMoves.callWithin(ctx, nodeTimeout, a.links, registry.Cells().Self, id); err == nil && len(known) == 1 {
 			w.Progress = known[0].Progress
@@ -108,23 +108,23 @@ func (a *Admin) Whereabouts(ctx context.Context, registry *fsm.Registry, id tena
 	return w, nil
 }
 
-func (c *Config) whereabouts(registry *fsm.Registry, id tenancy.ID) Whereabouts {
-	w := Whereabouts{Tenant: id, Cell: c.nameOf(registry.Location(id).Cell)}
-	if w.Residence, _ = registry.Residence(id); w.Target != 0 {
+func (c *Config) whereabouts(registry *fsm.Registry, id tenancy.ID) MoveStatus {
+	w := MoveStatus{Tenant: id, Cell: c.nameOf(registry.Location(id).Cell)}
+	if w.Ownership, _ = registry.Residence(id); w.Target != 0 {
 		w.TargetName = c.nameOf(w.Target)
 	}
 	return w
 }
 
 // Moves lists the tenants that leave this cell, and then those that its drain cannot move; none in a single cluster. Any node answers.
-func (a *Admin) Moves(ctx context.Context) ([]Whereabouts, error) {
+func (a *Admin) Moves(ctx context.Context) ([]MoveStatus, error) {
 	if !a.cells().Member() {
 		return nil, nil
 	}
 	return listMoves.call(ctx, a.links, a.cells().Self, tenancy.ID{})
 }
 
-func (m *mover) list(_ context.Context, _ tenancy.CellID, only tenancy.ID) (list []Whereabouts, _ error) {
+func (m *mover) list(_ context.Context, _ tenancy.CellID, only tenancy.ID) (list []MoveStatus, _ error) {
 	registry, ids := m.Machine.Registry(), []tenancy.ID{only}
 	if only.IsZero() {
 		ids = registry.Cells().Moving()
@@ -137,10 +137,10 @@ func (m *mover) list(_ context.Context, _ tenancy.CellID, only tenancy.ID) (list
 		w := m.whereabouts(registry, id)
 		w.Progress = m.jobs.progress(id)
 		blocked := w.Progress.Stage == stageBlocked
-		if isLeaving(w.Residence) && (blocked || w.Progress.Stage == "") { // its job has not begun
+		if isLeaving(w.Ownership) && (blocked || w.Progress.Stage == "") { // its job has not begun
 			w.Progress = Progress{Stage: stageWaiting}
 		}
-		if (isLeaving(w.Residence) || blocked && w.Phase.Owns()) && len(list) < maxListed {
+		if (isLeaving(w.Ownership) || blocked && w.Phase.Owns()) && len(list) < maxListed {
 			list = append(list, w)
 		}
 	}

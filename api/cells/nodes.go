@@ -67,7 +67,7 @@ type nodes struct {
 
 func newNodes(c *Config, h *holds) *nodes {
 	n := &nodes{c, h}
-	c.Node.HandleCall(methodNode, tenancy.FunctionPeerForward, func(ctx context.Context, _ string, request []byte) ([]byte, error) {
+	c.Node.HandleCall(methodNode, tenancy.PermissionPeerForward, func(ctx context.Context, _ string, request []byte) ([]byte, error) {
 		var o order
 		if err := msgpack.Unmarshal(request, &o); err != nil {
 			return nil, peer.Refuse(peer.CodeRefused, "malformed order: %v", err)

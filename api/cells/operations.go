@@ -30,14 +30,14 @@ func NewOperations(admin *Admin, gate *admission.Gate, t *operation.Table) *Oper
 	return &Operations{
 		admin: admin, gate: gate,
 
-		discard: operation.Add(t, "tenant.discard", tenancy.FunctionTenantWrite, onLeader(admin, admin.Discard)),
-		invite:  operation.Add(t, "cell.invite", tenancy.FunctionClusterWrite, onLeader(admin, admin.Invite)),
-		join:    operation.Add(t, "cell.join", tenancy.FunctionClusterWrite, onLeader(admin, admin.Join)),
-		change:  operation.Add(t, "cell.change", tenancy.FunctionClusterWrite, onLeader(admin, admin.Change)),
-		remove:  operation.Add(t, "cell.remove", tenancy.FunctionClusterWrite, onLeader(admin, admin.Remove)),
-		leave:   operation.Add(t, "cell.leave", tenancy.FunctionClusterWrite, onLeader(admin, admin.Leave)),
-		move:    operation.Add(t, "tenant.move", tenancy.FunctionTenantWrite, onLeader(admin, admin.Move)),
-		cancel:  operation.Add(t, "tenant.move.cancel", tenancy.FunctionTenantWrite, onLeader(admin, admin.CancelMove)),
+		discard: operation.Add(t, "tenant.discard", tenancy.PermissionTenantWrite, onLeader(admin, admin.Discard)),
+		invite:  operation.Add(t, "cell.invite", tenancy.PermissionClusterWrite, onLeader(admin, admin.Invite)),
+		join:    operation.Add(t, "cell.join", tenancy.PermissionClusterWrite, onLeader(admin, admin.Join)),
+		change:  operation.Add(t, "cell.change", tenancy.PermissionClusterWrite, onLeader(admin, admin.Change)),
+		remove:  operation.Add(t, "cell.remove", tenancy.PermissionClusterWrite, onLeader(admin, admin.Remove)),
+		leave:   operation.Add(t, "cell.leave", tenancy.PermissionClusterWrite, onLeader(admin, admin.Leave)),
+		move:    operation.Add(t, "tenant.move", tenancy.PermissionTenantWrite, onLeader(admin, admin.Move)),
+		cancel:  operation.Add(t, "tenant.move.cancel", tenancy.PermissionTenantWrite, onLeader(admin, admin.CancelMove)),
 	}
 }
 
@@ -67,7 +67,7 @@ func Published[In, Out any](placer *Placer, run runner[In, Out]) runner[In, Out]
 
 // List lists the cells. Any node answers.
 func (o *Operations) List(ctx context.Context, p tenancy.Principal) (Overview, error) {
-	if err := o.gate.Allow(p, tenancy.FunctionClusterRead); err != nil {
+	if err := o.gate.Allow(p, tenancy.PermissionClusterRead); err != nil {
 		return Overview{}, err
 	}
 	return o.admin.Overview(ctx), nil
@@ -75,7 +75,7 @@ func (o *Operations) List(ctx context.Context, p tenancy.Principal) (Overview, e
 
 // allowNewCell refuses a key that could not read tenants' data otherwise: cells trust each other with all of it.
 func (o *Operations) allowNewCell(p tenancy.Principal) error {
-	if err := o.gate.Allow(p, tenancy.FunctionClusterWrite); err != nil || p.Allows(tenancy.FunctionBackup) || p.Allows(tenancy.FunctionKeyWrite) {
+	if err := o.gate.Allow(p, tenancy.PermissionClusterWrite); err != nil || p.Allows(tenancy.PermissionBackup) || p.Allows(tenancy.PermissionKeyWrite) {
 		return err
 	}
 	return apierror.New(apierror.FunctionNotAllowed, "Cells can read each other's tenants, so this needs the permission backup or key.write besides cluster.write")
@@ -130,47 +130,47 @@ func (o *Operations) findHolding(text string) (tenancy.ID, error) {
 }
 
 // Move begins to move one of this cell's tenants to a cell with a name or label.
-func (o *Operations) Move(ctx context.Context, p tenancy.Principal, id, label string) (Whereabouts, error) {
+func (o *Operations) Move(ctx context.Context, p tenancy.Principal, id, label string) (MoveStatus, error) {
 	return o.changeMove(ctx, p, id, func(id tenancy.ID) (struct{}, error) {
 		return o.move.Do(ctx, p, Move{Tenant: id, Label: label})
 	})
 }
 
 // CancelMove ends the move of one of this cell's tenants, which stays.
-func (o *Operations) CancelMove(ctx context.Context, p tenancy.Principal, id string) (Whereabouts, error) {
+func (o *Operations) CancelMove(ctx context.Context, p tenancy.Principal, id string) (MoveStatus, error) {
 	return o.changeMove(ctx, p, id, func(id tenancy.ID) (struct{}, error) { return o.cancel.Do(ctx, p, id) })
 }
 
-func (o *Operations) changeMove(ctx context.Context, p tenancy.Principal, text string, change func(tenancy.ID) (struct{}, error)) (Whereabouts, error) {
-	if err := o.gate.Allow(p, tenancy.FunctionTenantWrite); err != nil {
-		return Whereabouts{}, err
+func (o *Operations) changeMove(ctx context.Context, p tenancy.Principal, text string, change func(tenancy.ID) (struct{}, error)) (MoveStatus, error) {
+	if err := o.gate.Allow(p, tenancy.PermissionTenantWrite); err != nil {
+		return MoveStatus{}, err
 	}
 	id, err := o.findHolding(text)
 	if err == nil {
 		_, err = change(id)
 	}
 	if err != nil {
-		return Whereabouts{}, o.gate.Explain(err)
+		return MoveStatus{}, o.gate.Explain(err)
 	}
 	return o.admin.Whereabouts(ctx, o.admin.Machine.Registry(), id)
 }
 
 // Whereabouts returns a tenant's cell and the state of its move, as a strong read sees them.
-func (o *Operations) Whereabouts(ctx context.Context, p tenancy.Principal, id string) (Whereabouts, error) {
-	registry, err := o.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+func (o *Operations) Whereabouts(ctx context.Context, p tenancy.Principal, id string) (MoveStatus, error) {
+	registry, err := o.gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
-		return Whereabouts{}, err
+		return MoveStatus{}, err
 	}
 	tenant, err := o.findHolding(id)
 	if residence, _ := o.admin.Machine.Registry().Residence(tenant); err != nil && residence.Phase != tenancy.PhaseDeparted { // it may have left since the request was routed
-		return Whereabouts{}, err
+		return MoveStatus{}, err
 	}
 	return o.admin.Whereabouts(ctx, registry, tenant)
 }
 
 // Moves lists the tenants that leave this cell, and the tenants that the cell's drain cannot move.
-func (o *Operations) Moves(ctx context.Context, p tenancy.Principal) ([]Whereabouts, error) {
-	if err := o.gate.Allow(p, tenancy.FunctionTenantRead); err != nil {
+func (o *Operations) Moves(ctx context.Context, p tenancy.Principal) ([]MoveStatus, error) {
+	if err := o.gate.Allow(p, tenancy.PermissionTenantRead); err != nil {
 		return nil, err
 	}
 	return o.admin.Moves(ctx)

@@ -122,7 +122,7 @@ func (r *receiver) checkArrival(from tenancy.CellID, c *command.BeginArrival) er
 	return nil
 }
 
-// write replays a piece in the database's lane, so it is checked like any write.
+// write replays a piece in the database's write queue, so it is checked like any write.
 func (r *receiver) write(ctx context.Context, from tenancy.CellID, p piece) (none struct{}, err error) {
 	id := p.Attempt.Tenant
 	numbers, err := r.Machine.Registry().ArrivingDatabases(id, p.Attempt.Epoch)
@@ -135,7 +135,7 @@ func (r *receiver) write(ctx context.Context, from tenancy.CellID, p piece) (non
 	job := &writequeue.Job{Request: leader.NewRequestID(), Draft: func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 		return cypher.Summary{}, p.replay(on, draft)
 	}}
-	_, err = r.Lanes.Run(ctx, r.Leader.Term(), fsm.Place{Tenant: id, Database: numbers[p.Database]}, job)
+	_, err = r.WriteQueues.Run(ctx, r.Leader.Term(), fsm.Place{Tenant: id, Database: numbers[p.Database]}, job)
 	return none, err
 }
 
@@ -240,7 +240,7 @@ func (r *receiver) run(ctx context.Context) {
 }
 
 // ask applies the source's verdict on an attempt, if it has one. After an error it is asked again.
-func (r *receiver) ask(ctx context.Context, id tenancy.ID, residence tenancy.Residence) {
+func (r *receiver) ask(ctx context.Context, id tenancy.ID, residence tenancy.Ownership) {
 	attempt := tenancy.Location{Tenant: id, Cell: r.cells().Self, Epoch: residence.Move}
 	var v tenancy.Verdict
 	var err error

@@ -167,7 +167,7 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	}
 	holding, owned := m.Machine.Holding(id)
 	c := copyState{self: cells.Self, revisionMs: m.revisionMs(), revived: cells.Unconfirmed && owned, tombstone: !owned}
-	c.Residence, _ = registry.Residence(id)
+	c.Ownership, _ = registry.Residence(id)
 	// The restores in old data have noted no term.
 	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
 	if cells.Unconfirmed && c.Phase.Owns() && p.At.Cell == c.self {

@@ -10,7 +10,7 @@ import (
 // but for the purge; TestResidence_Model has their steps. A restored home may serve before any cell has published, as if it knew of none.
 
 type modelCopy struct {
-	tenancy.Residence
+	tenancy.Ownership
 	writes                     uint8 // a bit for each
 	written, unconfirmed, lost bool
 }
@@ -41,14 +41,14 @@ func (m *restoreModel) publish(id tenancy.CellID) {
 
 func (m *restoreModel) purge(id tenancy.CellID) {
 	if c := &m.cells[id]; !c.unconfirmed {
-		c.Residence, _ = c.After(tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move})
+		c.Ownership, _ = c.After(tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move})
 	}
 }
 
 func (m *restoreModel) compare(id tenancy.CellID) {
 	c := &m.cells[id]
 	step := tenancy.Step{Epoch: m.at.Epoch, Cell: m.at.Cell}
-	switch (copyState{Residence: c.Residence, self: id, restored: c.unconfirmed && !c.written}).correction(placement{At: m.at}) {
+	switch (copyState{Ownership: c.Ownership, self: id, restored: c.unconfirmed && !c.written}).correction(placement{At: m.at}) {
 	case relocate:
 		if step.Kind = tenancy.StepRelocate; step.Cell == id {
 			step.Cell = 0
@@ -58,8 +58,8 @@ func (m *restoreModel) compare(id tenancy.CellID) {
 	case diverge:
 		step.Kind = tenancy.StepDiverge
 	}
-	if c.Residence, _ = c.After(step); !c.written {
-		c.Residence, _ = c.After(tenancy.Step{Kind: tenancy.StepDrop})
+	if c.Ownership, _ = c.After(step); !c.written {
+		c.Ownership, _ = c.After(tenancy.Step{Kind: tenancy.StepDrop})
 	}
 	if c.unconfirmed = false; c.Phase == tenancy.PhaseGone {
 		c.writes = 0
@@ -72,8 +72,8 @@ func (m *restoreModel) move(from, to tenancy.CellID) {
 	if _, err := m.cells[to].After(tenancy.Step{Kind: tenancy.StepArrive, Epoch: epoch}); err != nil || m.cells[from].Epoch < m.at.Epoch {
 		return
 	}
-	m.cells[to] = modelCopy{Residence: tenancy.Residence{Epoch: epoch, Move: epoch}, writes: m.cells[from].writes, written: true}
-	m.cells[from] = modelCopy{Residence: tenancy.Residence{Phase: tenancy.PhaseDeparted, Epoch: epoch, Owner: to, Move: epoch}}
+	m.cells[to] = modelCopy{Ownership: tenancy.Ownership{Epoch: epoch, Move: epoch}, writes: m.cells[from].writes, written: true}
+	m.cells[from] = modelCopy{Ownership: tenancy.Ownership{Phase: tenancy.PhaseDeparted, Epoch: epoch, Owner: to, Move: epoch}}
 	m.granted, m.moves = epoch, m.moves+1
 }
 
@@ -98,7 +98,7 @@ func (m restoreModel) successors() (next []restoreModel) {
 		try(m.savedCell == 0, func(m *restoreModel) { m.savedCell, m.saved, m.savedAt = id, m.cells[id], m.at })
 		try(m.savedCell == id && !m.restored, func(m *restoreModel) {
 			m.owed &^= m.cells[id].writes
-			m.cells[id], m.restored = modelCopy{Residence: m.saved.Residence, writes: m.saved.writes, unconfirmed: true}, true
+			m.cells[id], m.restored = modelCopy{Ownership: m.saved.Ownership, writes: m.saved.writes, unconfirmed: true}, true
 			if id == tenancy.HomeCell {
 				m.at = m.savedAt
 			}
@@ -108,7 +108,7 @@ func (m restoreModel) successors() (next []restoreModel) {
 }
 
 func TestReconcile_Model(t *testing.T) {
-	gone := modelCopy{Residence: tenancy.Residence{Phase: tenancy.PhaseGone}}
+	gone := modelCopy{Ownership: tenancy.Ownership{Phase: tenancy.PhaseGone}}
 	start := restoreModel{cells: [4]modelCopy{gone, {}, gone, gone}}
 	seen, diverged, lost := map[restoreModel]bool{start: true}, 0, 0
 	for open := []restoreModel{start}; len(open) > 0; open = open[1:] {

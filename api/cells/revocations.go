@@ -29,7 +29,7 @@ func backedKeyOf(key *tenancy.KeyRecord) backedKey {
 }
 
 // ended reports whether a cluster knows that the key has ended since the backup. A key of two tenants could reach either, so it ends too.
-func (k backedKey) ended(machine *fsm.Machine) (bool, error) {
+func (k backedKey) ended(machine *fsm.StateMachine) (bool, error) {
 	revoked, final, err := machine.Directory().Revocation(k.Route)
 	if ended := revoked && (final || !k.Rotated); ended || err != nil || k.Tenant.IsZero() {
 		return ended, err
@@ -46,7 +46,7 @@ func (d *directory) revoked(_ context.Context, from tenancy.CellID, keys []backe
 }
 
 // endedAmong returns the positions of the keys that a cluster knows to have ended.
-func endedAmong(machine *fsm.Machine, keys []backedKey) (ended []int, err error) {
+func endedAmong(machine *fsm.StateMachine, keys []backedKey) (ended []int, err error) {
 	for i, key := range keys {
 		if yes, err := key.ended(machine); err != nil {
 			return nil, err

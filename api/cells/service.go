@@ -35,13 +35,13 @@ type Hub interface {
 
 // Config holds what the components depend on. All fields but Tokens and AwaitJoin are required.
 type Config struct {
-	Machine *fsm.Machine
-	Node    *raft.Node
-	Leader  *leader.Leader
-	Lanes   *writequeue.Lanes
-	Meter   *meter.Meter
-	Running *running.Table
-	Plans   *plans.Catalog
+	Machine     *fsm.StateMachine
+	Node        *raft.Node
+	Leader      *leader.Leader
+	WriteQueues *writequeue.Set
+	Meter       *meter.Meter
+	Running     *running.Table
+	Plans       *plans.Catalog
 	// Hub returns nil if none is configured.
 	Hub    func() Hub
 	Tokens *oauth.Verifier

@@ -21,7 +21,7 @@ func NewRequestID() (id command.RequestID) {
 	return id
 }
 
-// Command proposes one system command in the term that this node leads, and waits for its outcome as a lane does (R8, R10).
+// Command proposes one system command in the term that this node leads, and waits for its outcome as a write queue does (R8, R10).
 // What the command changes goes into the audit log, for the request of ctx if there is one.
 func (l *Leader) Command(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error) {
 	term := l.term()

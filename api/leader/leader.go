@@ -25,13 +25,13 @@ var (
 // Leader is the cluster's leader as this node sees it. It is safe for concurrent use.
 type Leader struct {
 	node    *raft.Node
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	term    func() uint64
 	changes *attribution.Recorder
 }
 
 // New returns a Leader. term returns the term that this node leads, once it may act as the leader; 0 while it does not lead.
-func New(node *raft.Node, machine *fsm.Machine, term func() uint64, changes *attribution.Recorder) *Leader {
+func New(node *raft.Node, machine *fsm.StateMachine, term func() uint64, changes *attribution.Recorder) *Leader {
 	return &Leader{node: node, machine: machine, term: term, changes: changes}
 }
 

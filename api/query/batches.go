@@ -20,7 +20,7 @@ import (
 	"github.com/hivellm/nexus/raft/peer"
 )
 
-// batches commits the writes of a query with CALL { … } IN TRANSACTIONS. Each batch is a separate write in the lane. The outer
+// batches commits the writes of a query with CALL { … } IN TRANSACTIONS. Each batch is a separate write in the write queue. The outer
 // query reads one version, and runs on the leader from start to finish.
 type batches struct {
 	engine *Engine
@@ -77,7 +77,7 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 	id := leader.NewRequestID()
 	name = hex.EncodeToString(id[:])
 	b.run.Running.Set(running.Waiting)
-	result, err := b.engine.runInLane(b.ctx, b.run, b.term, &writequeue.Job{
+	result, err := b.engine.runInWriteQueue(b.ctx, b.run, b.term, &writequeue.Job{
 		Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 			return cypher.Summary{}, write(draft)
 		},

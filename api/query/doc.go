@@ -2,8 +2,8 @@
 //
 //	Engine.Cypher   prepare → charge → read or write (cypher.go)
 //	 ├ read.go      consistency level (strong, bookmark, local) → an immutable version → rows
-//	 ├ write.go     runs in the database's lane on the leader
-//	 ├ batches.go   CALL { … } IN TRANSACTIONS: the query runs on the leader, and each batch is one write in the lane
+//	 ├ write.go     runs in the database's write queue on the leader
+//	 ├ batches.go   CALL { … } IN TRANSACTIONS: the query runs on the leader, and each batch is one write in the write queue
 //	 └ forward.go   sends a write, or a read that this node cannot serve, to the leader; serve.go receives it
 //
 // It also creates the components in its subdirectories, none of which imports this package:

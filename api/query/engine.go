@@ -31,17 +31,17 @@ import (
 
 // Config holds what an engine depends on. All fields are required.
 type Config struct {
-	Machine *fsm.Machine
-	Node    *raft.Node
-	Leader  *leader.Leader
-	Gate    *admission.Gate
-	Group   *members.Group
-	Lanes   *writequeue.Lanes
-	Txs     *tx.Table // transactions of the term that this node leads
-	Reads   *tx.Table // held transactions that have only read, on this node
-	Running *running.Table
-	Views   *views.Cache
-	Sealer  *bookmark.Sealer
+	Machine     *fsm.StateMachine
+	Node        *raft.Node
+	Leader      *leader.Leader
+	Gate        *admission.Gate
+	Group       *members.Group
+	WriteQueues *writequeue.Set
+	Txs         *tx.Table // transactions of the term that this node leads
+	Reads       *tx.Table // held transactions that have only read, on this node
+	Running     *running.Table
+	Views       *views.Cache
+	Sealer      *bookmark.Sealer
 	// Secret and ClusterID are the cluster's; transaction ids are sealed with both.
 	Secret    []byte
 	ClusterID string
@@ -70,12 +70,12 @@ type Databases interface {
 // Engine runs auto-commit queries, and gives access to transactions, transfers and running queries. It is safe for concurrent use.
 type Engine struct {
 	*apierror.Explainer
-	machine      *fsm.Machine
+	machine      *fsm.StateMachine
 	node         *raft.Node
 	leader       *leader.Leader
 	gate         *admission.Gate
 	group        *members.Group
-	lanes        *writequeue.Lanes
+	writeQueues  *writequeue.Set
 	running      *running.Table
 	views        *views.Cache
 	databases    Databases
@@ -107,7 +107,7 @@ func New(c Config) (*Engine, error) {
 		return nil, err
 	}
 	e := &Engine{
-		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, lanes: c.Lanes,
+		Explainer: c.Explainer, machine: c.Machine, node: c.Node, leader: c.Leader, gate: c.Gate, group: c.Group, writeQueues: c.WriteQueues,
 		running: c.Running, views: c.Views, databases: c.Databases, commands: c.Commands, records: c.Records, tracer: c.Tracer, maxStaleness: c.MaxStaleness, files: files, stopping: cmp.Or(c.Stopping, running.NewStopStages()),
 		consistency: statement.NewConsistencyResolver(c.Machine, c.Node, c.Leader, c.Sealer),
 	}
@@ -117,20 +117,20 @@ func New(c Config) (*Engine, error) {
 	e.preparer = statement.NewPreparer(statement.Config{
 		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Running: c.Running, Activity: e.activity, Files: files, Views: c.Views,
 	})
-	e.steps = bulk.NewStepWriter(c.Machine, c.Lanes, e.preparer)
+	e.steps = bulk.NewStepWriter(c.Machine, c.WriteQueues, e.preparer)
 	e.transfers = bulk.New(bulk.Config{
 		Machine: c.Machine, Gate: c.Gate, Running: c.Running, Activity: e.activity, Preparer: e.preparer, Explainer: c.Explainer,
 		Query: e.Cypher, Write: e.write,
 	})
 	e.migrations = migrate.New(migrate.Config{Machine: c.Machine, Gate: c.Gate, Preparer: e.preparer, Query: e.cypher})
 	e.transactions = transaction.New(transaction.Config{
-		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Group: c.Group, Lanes: c.Lanes, Txs: c.Txs, Reads: c.Reads,
+		Machine: c.Machine, Node: c.Node, Leader: c.Leader, Gate: c.Gate, Group: c.Group, WriteQueues: c.WriteQueues, Txs: c.Txs, Reads: c.Reads,
 		IDs: ids, Running: c.Running, Preparer: e.preparer, Consistency: e.consistency, Activity: e.activity, Files: files,
 		Explainer: c.Explainer, AutoCommit: e, Records: c.Records, Tracer: c.Tracer, Views: c.Views,
 	})
 	e.remoteWrites = &remoteWrites{}
-	c.Node.HandleStream(MethodCypher, tenancy.FunctionPeerForward, e.serveCypher)
-	c.Node.HandleCall(methodWithdraw, tenancy.FunctionPeerForward, e.remoteWrites.serveWithdraw)
+	c.Node.HandleStream(MethodCypher, tenancy.PermissionPeerForward, e.serveCypher)
+	c.Node.HandleCall(methodWithdraw, tenancy.PermissionPeerForward, e.remoteWrites.serveWithdraw)
 	return e, nil
 }
 

@@ -67,13 +67,13 @@ type HopMore struct {
 func (r *Hop) Extension() any { return &r.More }
 
 // permission returns the permission that the request names, or the zero Function if the plan determines it.
-func (r *Hop) permission() (tenancy.Function, error) {
+func (r *Hop) permission() (tenancy.Permission, error) {
 	if r.Function == "" {
-		return tenancy.Function{}, nil
+		return tenancy.Permission{}, nil
 	}
-	function, known := tenancy.LookupFunction(r.Function)
+	function, known := tenancy.LookupPermission(r.Function)
 	if !known {
-		return tenancy.Function{}, apierror.New(apierror.NotFound, "This node does not know the permission %q", r.Function)
+		return tenancy.Permission{}, apierror.New(apierror.NotFound, "This node does not know the permission %q", r.Function)
 	}
 	return function, nil
 }

@@ -61,7 +61,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 		return statement.Summary{}, err
 	}
 	if remote.More.Migration != nil {
-		if err := e.gate.Check(principal, tenancy.FunctionSchemaWrite); err != nil {
+		if err := e.gate.Check(principal, tenancy.PermissionSchemaWrite); err != nil {
 			return statement.Summary{}, err
 		}
 	}
@@ -97,7 +97,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	return summary, nil
 }
 
-// runForwarded runs a write in the lane of the term for which it was sent, or a strong read.
+// runForwarded runs a write in the write queue of the term for which it was sent, or a strong read.
 func (e *Engine) runForwarded(ctx context.Context, r *statement.Run, remote Hop, sink statement.Sink) (statement.Summary, error) {
 	if r.Query.Writes() {
 		term := remote.Term

@@ -18,7 +18,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
-// write runs a query that can write: in a lane of this node if it leads, and otherwise by forwarding it to the leader.
+// write runs a query that can write: in a write queue of this node if it leads, and otherwise by forwarding it to the leader.
 func (e *Engine) write(ctx context.Context, r *statement.Run, sink statement.Sink) (statement.Summary, error) {
 	if r.Input.Bookmark != "" { // a write always sees the latest state, so the bookmark is only validated
 		if _, err := e.consistency.OpenBookmark(r.Input.Principal.Tenant(), r.Input.Bookmark); err != nil {
@@ -33,7 +33,7 @@ func (e *Engine) write(ctx context.Context, r *statement.Run, sink statement.Sin
 	})
 }
 
-// writeHere runs a write in this node's lane for the given term.
+// writeHere runs a write in this node's write queue for the given term.
 func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.RequestID, term uint64, sink statement.Sink) (statement.Summary, error) {
 	if r.Input.IsImportStep() {
 		result, err := e.steps.Write(ctx, r, id, term, e.transactions.WaiterOf(r))
@@ -54,7 +54,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.Req
 			Encode: r.Encoder().AppendRow, ReserveRows: r.Running.ReserveOutput, Wrote: r.Running.Wrote,
 			Waiter: e.transactions.WaiterOf(r), Migration: r.Input.Migration, Origin: r.Origin,
 		}
-		result, err := e.runInLane(ctx, r, term, job)
+		result, err := e.runInWriteQueue(ctx, r, term, job)
 		if err == nil {
 			return e.deliver(r, result, sink)
 		}
@@ -64,16 +64,16 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.Req
 	}
 }
 
-// runInLane runs a job. If the job needs a file whose URL was not known in advance, the file is staged outside of the lane and the
+// runInWriteQueue runs a job. If the job needs a file whose URL was not known in advance, the file is staged outside of the write queue and the
 // job is run again. cypher.MaxFiles bounds the number of attempts.
-func (e *Engine) runInLane(ctx context.Context, r *statement.Run, term uint64, job *writequeue.Job) (writequeue.Result, error) {
+func (e *Engine) runInWriteQueue(ctx context.Context, r *statement.Run, term uint64, job *writequeue.Job) (writequeue.Result, error) {
 	job.IDForms = job.IDForms.With(r.Options.IDForm)
 	if r.Input.Files == nil {
-		return e.lanes.Run(ctx, term, r.Place(), job)
+		return e.writeQueues.Run(ctx, term, r.Place(), job)
 	}
 	for {
-		attempt := *job // the lane keeps state in it
-		result, err := e.lanes.Run(ctx, term, r.Place(), &attempt)
+		attempt := *job // the write queue keeps state in it
+		result, err := e.writeQueues.Run(ctx, term, r.Place(), &attempt)
 		unstaged, ok := errors.AsType[*loadcsv.UnstagedError](err)
 		if !ok {
 			return result, err

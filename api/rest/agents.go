@@ -30,7 +30,7 @@ type Agent struct {
 	TraceID   string
 	ArrivedMs int64
 	Body      []byte
-	Told      *api.ToolReport
+	Report    *api.ToolReport
 	// Load accounts for the request's memory and processor time. The handler must have yielded it when it returns.
 	Load *running.Load
 	// Refused says that the request is beyond its tenant's rate. The handler must send nothing, and only act on a cancellation.
@@ -78,7 +78,7 @@ func (s *Server) agents(c *call) error {
 	}
 	report := api.ToolReport{Charge: &c.charge, Rows: -1}
 	err = s.config.Agents(c.response, c.request.WithContext(recorded.Trace(c.request.Context())), Agent{
-		Principal: c.principal, RequestID: c.requestID, TraceID: recorded.Parent.TraceID(), ArrivedMs: c.arrivedMs, Body: text, Told: &report, Load: c.load,
+		Principal: c.principal, RequestID: c.requestID, TraceID: recorded.Parent.TraceID(), ArrivedMs: c.arrivedMs, Body: text, Report: &report, Load: c.load,
 	})
 	if !report.Function.IsZero() {
 		recorded.OnPlan(report.Function)

@@ -131,7 +131,7 @@ func (h cellHandlers) leave(c *call) error {
 	return c.done()
 }
 
-func moveRowOf(w cells.Whereabouts) types.Move {
+func moveRowOf(w cells.MoveStatus) types.Move {
 	row := types.Move{
 		TenantID: w.Tenant.String(), Cell: w.Cell, Epoch: w.Epoch, Moving: w.Phase != tenancy.PhaseResident, To: w.TargetName,
 		FailedAttempts: w.Attempts, Failure: w.Failure, PausedDatabases: w.PausedDatabases,

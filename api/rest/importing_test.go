@@ -19,7 +19,7 @@ func sourceGraph(t testing.TB, nodes int) *graph.Graph {
 			t.Fatal(err)
 		}
 	}
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	_, err := d.CreateConstraint(graph.ConstraintDefinition{Kind: graph.Unique, LabelOrType: "P", Properties: []string{"i"}})
 	must(err)
 	var last graph.NodeID

@@ -36,7 +36,7 @@ func keyRowOf(r tenancy.KeyRecord) types.Key {
 	}
 }
 
-func permissionsOf(set tenancy.FunctionSet) types.Permissions {
+func permissionsOf(set tenancy.PermissionSet) types.Permissions {
 	if set.Absent() {
 		return nil
 	}
@@ -186,12 +186,12 @@ func readBinding(o *body.Object, databases []string, scope *string) tenancy.Bind
 }
 
 // readFunctions converts the field allowed_functions; nil is absent.
-func readFunctions(o *body.Object, list []string, role tenancy.Role) tenancy.FunctionSet {
+func readFunctions(o *body.Object, list []string, role tenancy.Role) tenancy.PermissionSet {
 	var names *[]string
 	if list != nil {
 		names = &list
 	}
-	functions, err := tenancy.FunctionSetOf(names)
+	functions, err := tenancy.PermissionSetOf(names)
 	if err == nil {
 		err = functions.CheckFor(role)
 	}

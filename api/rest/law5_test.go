@@ -510,7 +510,7 @@ func (w *world) walk(r rest.Route) (checked int) {
 		return checked + 1
 	}
 	// SECURITY.md: without backup and key.write, an operator gets no data, nor a key or token that leads to it.
-	if f := functionOf(r); f.Administrative() && f != tenancy.FunctionBackup && f != tenancy.FunctionKeyWrite {
+	if f := functionOf(r); f.Administrative() && f != tenancy.PermissionBackup && f != tenancy.PermissionKeyWrite {
 		if found := wayToData.FindString(allowed.Body.String()); found != "" {
 			w.t.Errorf("%s %s shows %q to a key with only %s", r.Method(), r.Path(), found, f.Name())
 		}
@@ -540,14 +540,14 @@ func (w *world) cells(r rest.Route) []cell {
 		{"expired", w.key(strings.TrimSuffix(rights.body(nil), "}") + `,"expires_at":"` + past() + `"}`).text("key"), 401, "INVALID_TOKEN"},
 		{"suspended tenant", suspended, 403, "TENANT_SUSPENDED"},
 	}
-	if needs == tenancy.FunctionAnyKey { // each MCP tool has its own function: see TestTools_Walk in mcp
+	if needs == tenancy.PermissionAnyKey { // each MCP tool has its own function: see TestTools_Walk in mcp
 		return cells
 	}
 	cells = append(cells, []cell{
 		{"no function", w.key(rights.body(&none)).text("key"), 403, "FUNCTION_NOT_ALLOWED"},
 		{"all other functions", w.key(rights.body(&most)).text("key"), 403, "FUNCTION_NOT_ALLOWED"},
 	}...)
-	if needs != tenancy.FunctionHealthRead && needs != tenancy.FunctionKeyDerive {
+	if needs != tenancy.PermissionHealthRead && needs != tenancy.PermissionKeyDerive {
 		cells = append(cells, cell{"a scope's functions", w.derive(w.keyA, `,"scope":"ann"`).text("key"), 403, "FUNCTION_NOT_ALLOWED"})
 	}
 	if addsCell(r) {
@@ -555,16 +555,16 @@ func (w *world) cells(r rest.Route) []cell {
 	}
 	if needs.Administrative() {
 		cells = append(cells, cell{"a tenant", w.keyA, 403, "FUNCTION_NOT_ALLOWED"})
-	} else if needs != tenancy.FunctionHealthRead {
+	} else if needs != tenancy.PermissionHealthRead {
 		cells = append(cells, cell{"the operator", w.operator, 403, "FUNCTION_NOT_ALLOWED"})
 	}
 	return cells
 }
 
 // functionOf returns the function that a route's sample needs.
-func functionOf(r rest.Route) tenancy.Function {
-	if r.Function() == tenancy.FunctionByPlan {
-		return tenancy.FunctionCypherWrite
+func functionOf(r rest.Route) tenancy.Permission {
+	if r.Function() == tenancy.PermissionByPlan {
+		return tenancy.PermissionCypherWrite
 	}
 	return r.Function()
 }
@@ -572,7 +572,7 @@ func functionOf(r rest.Route) tenancy.Function {
 // rights describes the keys that can have a function: the JSON field of their owner, and their kind.
 type rights struct{ owner, kind string }
 
-func (w *world) rights(f tenancy.Function) rights {
+func (w *world) rights(f tenancy.Permission) rights {
 	if f.Administrative() {
 		return rights{`"role":"operator"`, "op"}
 	}
@@ -592,8 +592,8 @@ func (r rights) body(functions *[]string) string {
 }
 
 // allBut lists the other functions of the same role.
-func (w *world) allBut(f tenancy.Function) (names []string) {
-	for _, other := range tenancy.Functions() {
+func (w *world) allBut(f tenancy.Permission) (names []string) {
+	for _, other := range tenancy.Permissions() {
 		if other != f && other.Grantable() && other.Administrative() == f.Administrative() {
 			names = append(names, other.Name())
 		}
@@ -605,7 +605,7 @@ func (w *world) allBut(f tenancy.Function) (names []string) {
 func (w *world) exactly(r rest.Route) string {
 	f := functionOf(r)
 	only := []string{f.Name()}
-	if f == tenancy.FunctionAnyKey {
+	if f == tenancy.PermissionAnyKey {
 		only = []string{}
 	} else if addsCell(r) {
 		only = append(only, "backup")

@@ -25,7 +25,7 @@ func lifecycleOf(c echo.Context) *lifecycle.Request {
 
 // action returns the name of an administrative route in the audit log, which is its id in /openapi.json; "" for other routes.
 func (r *route) action() string {
-	if r.function.Administrative() || r.function == tenancy.FunctionKeyDerive || r.function == tenancy.FunctionDatabaseWrite {
+	if r.function.Administrative() || r.function == tenancy.PermissionKeyDerive || r.function == tenancy.PermissionDatabaseWrite {
 		return r.doc.ID()
 	}
 	return ""

@@ -91,7 +91,7 @@ func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 
 func TestManual_ExplainsEveryFunction(t *testing.T) {
 	keys, tools := manual(t, "reference/permissions.md"), manual(t, "reference/tools.md")
-	for _, f := range tenancy.Functions() {
+	for _, f := range tenancy.Permissions() {
 		switch {
 		case !f.Grantable():
 		case f.Tool() != "" && !strings.Contains(tools, "`"+f.Tool()+"`"):

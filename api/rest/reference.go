@@ -39,9 +39,9 @@ func referenceOf(table []route, version string) openapi.API {
 			described.Operation = r.doc.Header(headerIdempotencyKey)
 		}
 		switch {
-		case r.function == tenancy.FunctionByPlan:
+		case r.function == tenancy.PermissionByPlan:
 			described.Description = "The API key needs the permission that matches the query: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."
-		case r.function == tenancy.FunctionAnyKey:
+		case r.function == tenancy.PermissionAnyKey:
 			described.Description = "Any valid API key is accepted."
 		case r.method == http.MethodPost && (r.path == "/admin/cells" || r.path == "/cluster/cell"):
 			described.Description = "The API key needs the permission `" + r.function.Name() + "`, and also `backup` or `key.write`."

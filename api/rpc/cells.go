@@ -114,7 +114,7 @@ func (c *call) route() cells.Pass {
 	function := c.verb.function
 	pass, answer, err := s.server.forward(s.grace, forwarded{
 		Credential: c.credential, Database: c.database, RequestID: c.lifecycle.ID, ID: c.id, Name: c.name, Body: c.body, Size: c.size,
-	}, function == tenancy.FunctionByPlan || function.Writes() || function == tenancy.FunctionDatabaseWrite)
+	}, function == tenancy.PermissionByPlan || function.Writes() || function == tenancy.PermissionDatabaseWrite)
 	switch {
 	case err != nil:
 		c.err = err

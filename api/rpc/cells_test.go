@@ -15,7 +15,7 @@ func TestConnection_FollowsItsTenantBetweenCells(t *testing.T) {
 	t.Parallel()
 	cluster := start(t, 1, nil)
 	w := newWorld(t, cluster, cluster.Nodes[0])
-	c, revoked := w.login(w.key), w.keyWith(func(tenancy.Function) bool { return true })
+	c, revoked := w.login(w.key), w.keyWith(func(tenancy.Permission) bool { return true })
 	must(w.node.Service.Components().Keys.Revoke(t.Context(), w.operator, revoked.Record.ID))
 	for i, name := range []string{"east", "west"} {
 		owner := cluster.AddCell(t, 1, name).Nodes[0]

@@ -95,7 +95,7 @@ func (r *result) EndRow(buffer []byte) error {
 	if r.lost == nil {
 		r.lost = r.keep(buffer)
 	}
-	if r.call.lifecycle.Permission == tenancy.FunctionCypherWrite {
+	if r.call.lifecycle.Permission == tenancy.PermissionCypherWrite {
 		return nil
 	}
 	return r.lost

@@ -66,7 +66,7 @@ func TestVerbs_EachHasASampleAndIsInTheManual(t *testing.T) {
 
 // testMatrix sends every verb as every kind of caller, and finds each refusal in the audit log.
 func testMatrix(t *testing.T, w *world) {
-	service, victim := w.node.Service, w.keyWith(func(tenancy.Function) bool { return true })
+	service, victim := w.node.Service, w.keyWith(func(tenancy.Permission) bool { return true })
 	other, otherKey := w.cluster.Tenant(t, "suspended")
 	stranger, wrong, revoked, suspended, operator := w.dial(), w.login("nx_live_x"), w.login(victim.Text), w.login(otherKey), w.login(w.cluster.OperatorKey)
 	must(service.Components().Keys.Revoke(t.Context(), w.operator, victim.Record.ID))
@@ -78,14 +78,14 @@ func testMatrix(t *testing.T, w *world) {
 		revoked.ask(s.verb, s.arguments, "INVALID_TOKEN")
 		suspended.ask(s.verb, s.arguments, "TENANT_SUSPENDED")
 		if s.function != "" {
-			lacking := w.keyWith(func(f tenancy.Function) bool { return f.Name() != s.function })
+			lacking := w.keyWith(func(f tenancy.Permission) bool { return f.Name() != s.function })
 			w.login(lacking.Text).ask(s.verb, s.arguments, "FUNCTION_NOT_ALLOWED")
 			unrecorded[lacking.Record.ID] = s.function
 		}
 		if s.function != "" && s.function != "health.read" {
 			operator.ask(s.verb, s.arguments, "FUNCTION_NOT_ALLOWED")
 		}
-		w.login(w.keyWith(func(f tenancy.Function) bool { return f.Name() == s.function }).Text).ask(s.verb, s.arguments, s.answer)
+		w.login(w.keyWith(func(f tenancy.Permission) bool { return f.Name() == s.function }).Text).ask(s.verb, s.arguments, s.answer)
 	}
 	for range samples {
 		stranger.expect("AUTHENTICATION_REQUIRED")
@@ -130,7 +130,7 @@ func testDatabases(t *testing.T, w *world) {
 	c.ask("CYPHER", `"SHOW DATABASE $name"`, "PARAMETER_MISSING")
 	c.ask("STATS", ``, `"node_count":3`)
 	w.login(w.key).ask("STATS", ``, `"node_count":0`)
-	blind := w.keyWith(func(f tenancy.Function) bool { return f != tenancy.FunctionDatabaseRead })
+	blind := w.keyWith(func(f tenancy.Permission) bool { return f != tenancy.PermissionDatabaseRead })
 	w.login(blind.Text).ask("CYPHER", `"SHOW DATABASE $name", {"name": "shop"}`, `"constituents"]`)
 	_, other := w.cluster.Tenant(t, "another")
 	apitest.Authenticate(t, w.node, other)
@@ -240,7 +240,7 @@ func testQuotas(t *testing.T, w *world) {
 		"RATE_LIMIT_EXCEEDED":    {RequestsPerSecond: tenancy.LimitOf(0), Burst: tenancy.LimitOf(0)},
 	} {
 		w.tenant = must(w.node.Service.Components().Tenants.Create(t.Context(), w.operator, tenants.Spec{Name: code, Limits: limits})).ID.String()
-		w.login(w.keyWith(func(tenancy.Function) bool { return true }).Text).ask("CYPHER", `"UNWIND [1, 2] AS i CREATE () RETURN i"`, code)
+		w.login(w.keyWith(func(tenancy.Permission) bool { return true }).Text).ask("CYPHER", `"UNWIND [1, 2] AS i CREATE () RETURN i"`, code)
 	}
 }
 

@@ -31,7 +31,7 @@ func TestConnections_CloseWhenIdleUnlessTheyHaveSwitchedTheirDatabase(t *testing
 	cluster := start(t, 1, func(c *rpc.Config) { c.Limits = limits })
 	w := newWorld(t, cluster, cluster.Nodes[0])
 	w.login(w.key).ask("DB_CREATE", `"second"`, "success")
-	key := w.keyWith(func(tenancy.Function) bool { return true })
+	key := w.keyWith(func(tenancy.Permission) bool { return true })
 	limits = socket.Limits{Idle: 100 * time.Millisecond}
 	w.restart()
 	var switched *client

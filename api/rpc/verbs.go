@@ -9,7 +9,7 @@ import (
 // verb is a row of the table.
 type verb struct {
 	// function is what the key needs. It is zero for the verbs that need no key, which run in the session's goroutine.
-	function  tenancy.Function
+	function  tenancy.Permission
 	arguments []argument
 	handle    func(*call) error
 	// filtered marks a verb that reaches data only through package views. Any other refuses a key with a data role.
@@ -36,24 +36,24 @@ var verbs = map[string]verb{
 	"AUTH":  {arguments: []argument{text("key-or-user"), optional("key", value.KindString)}, handle: (*call).auth},
 	"QUIT":  {handle: (*call).quit},
 
-	"PING":   {function: tenancy.FunctionHealthRead, filtered: true, handle: (*call).ping},
-	"HEALTH": {function: tenancy.FunctionHealthRead, filtered: true, handle: (*call).health},
+	"PING":   {function: tenancy.PermissionHealthRead, filtered: true, handle: (*call).ping},
+	"HEALTH": {function: tenancy.PermissionHealthRead, filtered: true, handle: (*call).health},
 
-	"CYPHER":             {function: tenancy.FunctionByPlan, filtered: true, arguments: []argument{text("query"), optional("parameters", value.KindMap)}, handle: (*call).cypher, long: true},
-	"NODE_CREATE_EXT":    {function: tenancy.FunctionCypherWrite, arguments: []argument{text("json")}, handle: (*call).createNode},
-	"NODE_GET_BY_EXT_ID": {function: tenancy.FunctionCypherRead, filtered: true, arguments: []argument{text("id")}, handle: (*call).findNode},
+	"CYPHER":             {function: tenancy.PermissionByPlan, filtered: true, arguments: []argument{text("query"), optional("parameters", value.KindMap)}, handle: (*call).cypher, long: true},
+	"NODE_CREATE_EXT":    {function: tenancy.PermissionCypherWrite, arguments: []argument{text("json")}, handle: (*call).createNode},
+	"NODE_GET_BY_EXT_ID": {function: tenancy.PermissionCypherRead, filtered: true, arguments: []argument{text("id")}, handle: (*call).findNode},
 
-	"STATS":         {function: tenancy.FunctionStatsRead, filtered: true, handle: (*call).stats},
-	"LABELS":        {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(labels)},
-	"REL_TYPES":     {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(relationshipTypes)},
-	"PROPERTY_KEYS": {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(propertyKeys)},
-	"INDEXES":       {function: tenancy.FunctionSchemaRead, filtered: true, handle: fromSchema(indexes)},
+	"STATS":         {function: tenancy.PermissionStatsRead, filtered: true, handle: (*call).stats},
+	"LABELS":        {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(labels)},
+	"REL_TYPES":     {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(relationshipTypes)},
+	"PROPERTY_KEYS": {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(propertyKeys)},
+	"INDEXES":       {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(indexes)},
 
-	"DB_LIST":    {function: tenancy.FunctionDatabaseRead, handle: (*call).listDatabases},
-	"DB_CREATE":  {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).createDatabase},
-	"DB_DROP":    {function: tenancy.FunctionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).dropDatabase},
-	"DB_USE":     {function: tenancy.FunctionDatabaseRead, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
-	"DB_CURRENT": {function: tenancy.FunctionAnyKey, filtered: true, handle: (*call).currentDatabase},
+	"DB_LIST":    {function: tenancy.PermissionDatabaseRead, handle: (*call).listDatabases},
+	"DB_CREATE":  {function: tenancy.PermissionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).createDatabase},
+	"DB_DROP":    {function: tenancy.PermissionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).dropDatabase},
+	"DB_USE":     {function: tenancy.PermissionDatabaseRead, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
+	"DB_CURRENT": {function: tenancy.PermissionAnyKey, filtered: true, handle: (*call).currentDatabase},
 }
 
 // verbNamed returns a row of the table. An unknown verb has no handler, and only a valid key learns that.
@@ -61,7 +61,7 @@ func verbNamed(name string) verb {
 	if v, known := verbs[name]; known {
 		return v
 	}
-	return verb{function: tenancy.FunctionAnyKey}
+	return verb{function: tenancy.PermissionAnyKey}
 }
 
 func (v verb) needsKey() bool { return !v.function.IsZero() }

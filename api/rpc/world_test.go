@@ -61,14 +61,14 @@ func (w *world) restart() {
 }
 
 // keyWith creates a key of the tenant with the functions that keep accepts.
-func (w *world) keyWith(keep func(tenancy.Function) bool) keys.Issued {
+func (w *world) keyWith(keep func(tenancy.Permission) bool) keys.Issued {
 	var names []string
-	for _, f := range tenancy.Functions() {
+	for _, f := range tenancy.Permissions() {
 		if f.Grantable() && !f.Administrative() && keep(f) {
 			names = append(names, f.Name())
 		}
 	}
-	return must(w.node.Service.Components().Keys.Create(w.t.Context(), w.operator, keys.Spec{Tenant: w.tenant, Name: "k", Functions: must(tenancy.OnlyFunctions(names...))}))
+	return must(w.node.Service.Components().Keys.Create(w.t.Context(), w.operator, keys.Spec{Tenant: w.tenant, Name: "k", Functions: must(tenancy.OnlyPermissions(names...))}))
 }
 
 // client speaks the protocol; arguments and answers are written as JSON.

@@ -28,7 +28,7 @@ func Database(d api.DatabaseInfo) value.Value {
 // AddFigures adds the columns of Database to the query of getDatabase, if the key may read them. It leaves any other request
 // as it is.
 func AddFigures(ctx context.Context, service *api.Service, request *statement.Request) error {
-	if request.Query != showDatabase || !request.Principal.Allows(tenancy.FunctionDatabaseRead) {
+	if request.Query != showDatabase || !request.Principal.Allows(tenancy.PermissionDatabaseRead) {
 		return nil
 	}
 	name, _ := request.Parameters.Lookup("name")

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// An external id is the property _id. MERGE runs in the database's lane, so two requests never both create the node.
+// An external id is the property _id. MERGE runs in the database's write queue, so two requests never both create the node.
 const (
 	createNode = "CREATE (n:$($labels)) SET n = $properties RETURN id(n)"
 	mergeNode  = "MERGE (n {_id: $id}) ON CREATE SET n = $properties, n._id = $id, n:$($labels)"

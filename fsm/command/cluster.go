@@ -79,7 +79,7 @@ type DigestMark struct {
 type StampedDigest struct {
 	Tenant   tenancy.ID
 	Database tenancy.DatabaseID
-	Stamp    graph.Stamp
+	Stamp    graph.VersionID
 	Digest   graph.Digest
 }
 

@@ -98,7 +98,7 @@ func place(f *fields.Codec, tenant *tenancy.ID, database *tenancy.DatabaseID) {
 }
 
 // Stamp encodes or decodes the stamp of a graph version.
-func Stamp(f *fields.Codec, s *graph.Stamp) {
+func Stamp(f *fields.Codec, s *graph.VersionID) {
 	f.Uint(&s.Term)
 	f.Uint(&s.Sequence)
 }

@@ -32,7 +32,7 @@ type SwapCopy struct {
 	Tenant tenancy.ID
 	Set    uint32
 	// Verified is the version whose digest the leader has compared with the source's.
-	Verified graph.Stamp
+	Verified graph.VersionID
 	// Replaces is the live database that must have the name, or nil if none may.
 	Replaces    *tenancy.DatabaseID
 	Idempotency *IdempotencyKey

@@ -137,7 +137,7 @@ type AdmitTenant struct {
 	Admission
 	// Set has the data in the admission's cell, whose leader has compared the digests of the versions in Verified.
 	Set      uint32
-	Verified []graph.Stamp
+	Verified []graph.VersionID
 }
 
 func (*AdmitTenant) kind() kind { return kindAdmitTenant }

@@ -131,7 +131,7 @@ type SealedState struct {
 type SealedDatabase struct {
 	// Digest is the source's. The target's leader compares it with that of the version Verified: Apply does not read digests.
 	Digest                     graph.Digest
-	Verified                   graph.Stamp
+	Verified                   graph.VersionID
 	NextNode, NextRelationship uint64
 }
 

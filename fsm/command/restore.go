@@ -57,7 +57,7 @@ type SwapRestore struct {
 	Set    uint32
 	// Verified lists, for a prepared set, the versions of its databases whose digests the leader has compared with the
 	// backup's. Apply does not read digests, because a node with a damaged copy would decide differently.
-	Verified []graph.Stamp
+	Verified []graph.VersionID
 	// KeepMs is how long the replaced databases are retained.
 	KeepMs int64
 	// IgnoreLimits accepts data that exceeds the tenant's limits.
@@ -72,7 +72,7 @@ type SwapGuard struct{ Replaces []DatabaseVersion }
 // DatabaseVersion names a version of one of a tenant's databases.
 type DatabaseVersion struct {
 	Number tenancy.DatabaseID
-	Stamp  graph.Stamp
+	Stamp  graph.VersionID
 }
 
 func (c *SwapRestore) kind() kind {

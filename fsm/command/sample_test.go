@@ -48,7 +48,7 @@ func userRow(id string, version uint64, status tenancy.AccountStatus) hivehub.Us
 func someKeyRow(number int, user string) hivehub.KeyRow {
 	return hivehub.KeyRow{
 		KeyID: fmt.Sprintf("%016d", number), UserID: user, Name: "k", Kind: tenancy.KeyLive, SecretSHA256: tenancy.SecretHash{7},
-		Functions: tenancy.EveryFunction(), CreatedAtMs: testTimeMs,
+		Functions: tenancy.EveryPermission(), CreatedAtMs: testTimeMs,
 	}
 }
 
@@ -63,7 +63,7 @@ func samples() []struct {
 		Limits: noLimits(), LimitVersion: 2, CreatedAtMs: testTimeMs,
 	}
 	changes := graph.Changes{
-		Base: graph.Stamp{Term: 2, Sequence: 8}, Stamp: graph.Stamp{Term: 3, Sequence: 1},
+		Base: graph.VersionID{Term: 2, Sequence: 8}, Stamp: graph.VersionID{Term: 3, Sequence: 1},
 		Strings: []string{"Person", "ü", ""}, Ops: []byte{1, 2, 3}, Count: 1,
 	}
 	kept := &IdempotencyKey{Key: "my-key", Hash: [32]byte{9, 31: 1}, ArrivedMs: testTimeMs - 5, Part: 2, Last: true}
@@ -74,7 +74,7 @@ func samples() []struct {
 		{Kind: tenancy.FactName, ID: routes[2], Name: "shop", Turn: 2, AtMs: testTimeMs}, {Kind: tenancy.FactSuspension, Epoch: 3, AtMs: testTimeMs, Ended: true},
 	}
 	record := tenancy.Record{Tenant: account.ID, Identity: tenancy.NewIdentity("a"), Complete: true, Facts: facts, Keys: routes[:1]}
-	admit := AdmitTenant{Header: h, Set: 3, Verified: []graph.Stamp{{Term: 3, Sequence: 4}}, Admission: Admission{
+	admit := AdmitTenant{Header: h, Set: 3, Verified: []graph.VersionID{{Term: 3, Sequence: 4}}, Admission: Admission{
 		Nonce: tenancy.Route{1}, Account: account, Issued: account.ID, Cell: 2, Epoch: 5, Version: 2, KeepsName: true, Keys: []tenancy.KeyRecord{tenantKey("k", account.ID)}, EndsKeys: true, Ended: routes[:1],
 		Facts: facts, HubStatus: tenancy.StatusActive,
 	}}
@@ -96,8 +96,8 @@ func samples() []struct {
 		{"drop-database", &DropDatabase{Header: h, Tenant: account.ID, Database: 300}},
 		{"prepare-restore", &PrepareRestore{Header: h, Tenant: account.ID, Only: "second", AsOfMs: testTimeMs - 9, IgnoreLimits: true,
 			Databases: []RestoreDatabase{{Name: "second", CreatedAtMs: 5, Digest: graph.Digest{1, 15: 2}, Size: Size{Nodes: 5, Relationships: 4, Bytes: 300}}}}},
-		{"swap-restore", &SwapRestore{Header: h, Tenant: account.ID, Set: 3, Verified: []graph.Stamp{changes.Stamp}, KeepMs: 604_800_000}},
-		{"guarded-swap", &SwapRestore{Header: h, Tenant: account.ID, Set: 3, Verified: []graph.Stamp{changes.Stamp}, KeepMs: 60_000,
+		{"swap-restore", &SwapRestore{Header: h, Tenant: account.ID, Set: 3, Verified: []graph.VersionID{changes.Stamp}, KeepMs: 604_800_000}},
+		{"guarded-swap", &SwapRestore{Header: h, Tenant: account.ID, Set: 3, Verified: []graph.VersionID{changes.Stamp}, KeepMs: 60_000,
 			Guard: &SwapGuard{Replaces: []DatabaseVersion{{Number: 300, Stamp: changes.Stamp}}}}},
 		{"discard-restore", &DiscardRestore{Header: h, Tenant: account.ID, Set: 300}},
 		{"graph-write", &GraphWrite{Header: h, Tenant: account.ID, Database: 1, Changes: changes, Stats: []byte("stats")}},
@@ -161,15 +161,15 @@ func samples() []struct {
 			Header: h, Tenant: account.ID, Epoch: 5, Keys: []tenancy.KeyRecord{tenantKey("k", account.ID)}, Outcomes: []StoredOutcome{{[]byte{1}, []byte{2}}},
 		}},
 		{"seal-arrival", &SealArrival{
-			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
+			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.VersionID{Term: 3, Sequence: 4}, 5, 6}},
 			User: &ArrivingUser{userRow("u-1", 4, tenancy.StatusActive), testTimeMs}, Usage: ledger.Carry{Period: 202701, Lost: ledger.Units{Requests: 2, Writes: 1}},
 		}},
 		{"extended-seal", &SealArrival{
-			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
+			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.VersionID{Term: 3, Sequence: 4}, 5, 6}},
 			More: &SealExtension{Databases: []SealedState{{graph.PausedByMove, testTimeMs, testTimeMs + 7}}},
 		}},
 		{"reported-seal", &SealArrival{
-			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.Stamp{Term: 3, Sequence: 4}, 5, 6}},
+			Header: h, Epoch: 5, Account: account, Databases: []SealedDatabase{{graph.Digest{1, 15: 2}, graph.VersionID{Term: 3, Sequence: 4}, 5, 6}},
 			More: &SealExtension{[]SealedState{{}}, &hivehub.Reported{Highest: hivehub.Size{Nodes: 7, Relationships: 8, StorageMB: 9}}},
 		}},
 		{"prepare-copy", &PrepareCopy{Header: h, Tenant: account.ID, Name: "before", Size: Size{Nodes: 3, Relationships: 2, Bytes: 400}}},
@@ -200,7 +200,7 @@ func samples() []struct {
 		{"delete-lost-tenant", &DeleteLostTenant{Header: h, Tenant: account.ID}},
 		{"mark-member", &MarkMember{Header: h, NodeID: "n3", Draining: true}},
 		{"hub-update", &HubUpdate{Header: h, Update: hivehub.Update{
-			Keys:     []hivehub.KeyUpdate{{KeyID: "k-1", Functions: tenancy.EveryFunction(), ExpiresAtMs: testTimeMs}, {KeyID: "k-2", Functions: tenancy.EveryFunction(), Revoked: true}},
+			Keys:     []hivehub.KeyUpdate{{KeyID: "k-1", Functions: tenancy.EveryPermission(), ExpiresAtMs: testTimeMs}, {KeyID: "k-2", Functions: tenancy.EveryPermission(), Revoked: true}},
 			Readings: []hivehub.Reading{{UserID: "u-1", Shown: hivehub.Size{Nodes: 1, Relationships: 2, StorageMB: 3}, Credits: hivehub.Credits{Available: 4, Total: 9, Used: 5}}},
 			Reports: []hivehub.UserReport{{UserID: "u-1", Reported: hivehub.Reported{Highest: hivehub.Size{Nodes: 9}, Last: hivehub.Increment{
 				Before: hivehub.Size{Nodes: 4}, From: hivehub.Size{Nodes: 5}, To: hivehub.Size{Nodes: 6, Relationships: 7, StorageMB: 8}, Received: true, Overdue: true,
@@ -208,13 +208,13 @@ func samples() []struct {
 		}}},
 		{"create-hub-key", &CreateKey{Header: h, Record: tenancy.KeyRecord{
 			ID: "0123456789abcdef", Kind: tenancy.KeyLive, Role: tenancy.RoleTenant, Tenant: tenancy.IDFromNumber(1), SecretSHA256: tenancy.SecretHash{1},
-			AllowedFunctions: tenancy.EveryFunction(), Narrowing: tenancy.Narrowing{HubID: "k-1"},
+			AllowedFunctions: tenancy.EveryPermission(), Narrowing: tenancy.Narrowing{HubID: "k-1"},
 		}}},
 		{"hub-poll", &HubPoll{Header: h, Poll: hivehub.Poll{
 			Users: []hivehub.UserRow{userRow("u-1", 0, tenancy.StatusActive)}, Checks: []hivehub.UserCheck{{UserID: "u-1", AtMs: testTimeMs}},
 			NewMonth: []string{"u-2"}, RejectedKeys: []string{"hub:02"}, ForgetKeysBeforeMs: 5, ContactMs: testTimeMs,
 			Keys: []hivehub.ValidatedKey{{
-				ID: "hub:01", Hash: tenancy.SecretHash{1, 31: 2}, UserID: "u-1", HubID: "k-1", Functions: tenancy.EveryFunction(),
+				ID: "hub:01", Hash: tenancy.SecretHash{1, 31: 2}, UserID: "u-1", HubID: "k-1", Functions: tenancy.EveryPermission(),
 				ValidatedAtMs: testTimeMs, ExpiresAtMs: testTimeMs + 1,
 			}},
 		}}},

@@ -19,7 +19,7 @@ type history struct {
 // agedPeople returns the same graph for every history, apart from ids.
 func agedPeople(b *testing.B, h history) *graph.Graph {
 	const nodes, relationships = 10_000, 30_000
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{}, graph.DraftLimits{})
 	fill := func(places int, create func(place int) (uint64, error), remove func(id uint64) error) map[int]uint64 {
 		ids := map[int]uint64{}
 		for step := range h.turns * places {
@@ -35,7 +35,7 @@ func agedPeople(b *testing.B, h history) *graph.Graph {
 				b.Fatal(err)
 			}
 			if step%1000 == 0 {
-				d = graph.NewDraft(d.Graph(), graph.Stamp{}, graph.DraftLimits{})
+				d = graph.NewDraft(d.Graph(), graph.VersionID{}, graph.DraftLimits{})
 			}
 		}
 		return ids

@@ -111,7 +111,7 @@ func metered(g *graph.Graph, q *cypher.Query, parameters *value.Map, taken func(
 	case q.InTransactions():
 		_, err = cypher.Transact(ctx, q, g, options, &cypher.Commits{Graph: g}, &discard{})
 	case q.Writes():
-		d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{MaxOperations: 10_000, MaxBytes: 1 << 20})
+		d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{MaxOperations: 10_000, MaxBytes: 1 << 20})
 		_, err = cypher.Write(ctx, q, d, options, &discard{})
 	default:
 		_, err = cypher.Read(ctx, q, g, options, &discard{})

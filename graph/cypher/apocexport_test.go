@@ -171,7 +171,7 @@ func TestSleep_HoldsNoTurnAndEndsWithItsQuery(t *testing.T) {
 			if q.InTransactions() {
 				_, err = cypher.Transact(ctx, q, g, options, &cypher.Commits{Graph: g}, &lines{})
 			} else {
-				_, err = cypher.Write(ctx, q, graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{}), options, &lines{})
+				_, err = cypher.Write(ctx, q, graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{}), options, &lines{})
 			}
 			if (err == nil) != (c.fails == "") || err != nil && !strings.Contains(err.Error(), c.fails) {
 				t.Errorf("%s: got the error %v, want %q", c.text, err, c.fails)

@@ -54,7 +54,7 @@ func write(tb testing.TB, g *graph.Graph, parameters map[string]value.Value, sta
 	tb.Helper()
 	for _, text := range statements {
 		q := mustPrepare(tb, text)
-		stamp := graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}
+		stamp := graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}
 		d := graph.NewDraft(g, stamp, graph.DraftLimits{MaxOperations: 1 << 20, MaxBytes: 1 << 28})
 		if _, err := cypher.Write(context.Background(), q, d, cypher.Options{Parameters: named(parameters)}, &discard{}); err != nil {
 			tb.Fatalf("%s: %v", text, err)
@@ -182,7 +182,7 @@ func BenchmarkWrite(b *testing.B) {
 			measured(b, func() {
 				for b.Loop() {
 					sequence++
-					d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: sequence}, graph.DraftLimits{})
+					d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: sequence}, graph.DraftLimits{})
 					if _, err := cypher.Write(context.Background(), q, d, options, &discard{}); err != nil {
 						b.Fatal(err)
 					}
@@ -196,7 +196,7 @@ func BenchmarkWrite(b *testing.B) {
 		options := cypher.Options{Parameters: named(map[string]value.Value{"id": value.Int(4711)})}
 		measured(b, func() {
 			for b.Loop() {
-				d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: 100}, graph.DraftLimits{})
+				d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: 100}, graph.DraftLimits{})
 				if _, err := cypher.Write(context.Background(), q, d, options, &discard{}); err != nil {
 					b.Fatal(err)
 				}

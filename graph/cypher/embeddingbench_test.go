@@ -14,7 +14,7 @@ import (
 
 // writeOnce runs a prepared statement and returns its draft.
 func writeOnce(b *testing.B, g *graph.Graph, q *cypher.Query, name string, v value.Value) *graph.Draft {
-	d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+	d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
 	options := cypher.Options{Parameters: value.NewMap([]string{name}, []value.Value{v})}
 	if _, err := cypher.Write(context.Background(), q, d, options, &discard{}); err != nil {
 		b.Fatal(err)

@@ -75,7 +75,7 @@ func FuzzQuery(f *testing.F) {
 			parameters[name] = value.Int(int64(i))
 		}
 		options := cypher.Options{Limits: cypher.Limits{MaxRows: 1000, MaxMemoryBytes: 1 << 22}, Parameters: named(parameters)}
-		d := graph.NewDraft(g, graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{MaxOperations: 1000})
+		d := graph.NewDraft(g, graph.VersionID{Term: 2, Sequence: 1}, graph.DraftLimits{MaxOperations: 1000})
 		first := &lines{}
 		if _, err := cypher.Write(ctx, q, d, options, first); err != nil {
 			checkError(t, text, err)

@@ -177,7 +177,7 @@ func scenarios(t *testing.T, name string) {
 			return describe(err, statements[last])
 		}
 		var out lines
-		d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: 1000}, graph.DraftLimits{})
+		d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: 1000}, graph.DraftLimits{})
 		options := cypher.Options{Parameters: named(values)}
 		var summary cypher.Summary
 		if q.InTransactions() {

@@ -72,7 +72,7 @@ const (
 func runHostile(ctx context.Context, tb testing.TB, g *graph.Graph, text string, limits cypher.Limits) error {
 	tb.Helper()
 	q := mustPrepare(tb, text)
-	d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{MaxOperations: 1 << 30, MaxBytes: 1 << 30})
+	d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{MaxOperations: 1 << 30, MaxBytes: 1 << 30})
 	var err error
 	if q.Writes() {
 		_, err = cypher.Write(ctx, q, d, cypher.Options{Limits: limits}, &discard{})

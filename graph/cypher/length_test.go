@@ -38,7 +38,7 @@ func TestPrepare_IsLinearInTheText(t *testing.T) {
 			text := text(count)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+			d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 			if _, err := cypher.Write(t.Context(), mustPrepare(t, text), d, cypher.Options{}, &lines{}); err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}

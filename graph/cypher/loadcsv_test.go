@@ -49,7 +49,7 @@ func load(t *testing.T, text string, opts Options) string {
 		summary, err = Transact(t.Context(), q, graph.Empty(), opts, &Commits{Graph: graph.Empty()}, &rows)
 		rows = append(rows, fmt.Sprint("batched ", summary.Stats.NodesCreated))
 	} else {
-		summary, err = Write(t.Context(), q, graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{}), opts, &rows)
+		summary, err = Write(t.Context(), q, graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{}), opts, &rows)
 	}
 	if err != nil {
 		return err.Error()

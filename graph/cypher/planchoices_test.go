@@ -25,7 +25,7 @@ func profiledHits(t *testing.T, g *graph.Graph, text string, basis *plan.Basis) 
 		t.Fatal(err)
 	}
 	options := cypher.Options{Basis: basis, Limits: cypher.Limits{MaxMemoryBytes: 64 << 20}}
-	summary, err := cypher.Write(t.Context(), q, graph.NewDraft(g, graph.Stamp{Term: 9}, graph.DraftLimits{}), options, ignoredRows{})
+	summary, err := cypher.Write(t.Context(), q, graph.NewDraft(g, graph.VersionID{Term: 9}, graph.DraftLimits{}), options, ignoredRows{})
 	if err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}

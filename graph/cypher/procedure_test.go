@@ -53,7 +53,7 @@ func TestProcedure_InCypher(t *testing.T) {
 			continue
 		}
 		var out lines
-		d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		options := cypher.Options{Procedures: written, Parameters: value.NewMap([]string{"x", "by"}, []value.Value{value.Int(4), value.Int(7)})}
 		if _, err := cypher.Write(t.Context(), q, d, options, &out); err != nil || out.String() != want {
 			t.Errorf("%s: got %q, %v, want %q", text, out.String(), err, want)

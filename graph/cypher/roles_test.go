@@ -29,7 +29,7 @@ func runOnDraft(t *testing.T, d *graph.Draft, text string, options cypher.Option
 }
 
 func emptyDraft() *graph.Draft {
-	return graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
+	return graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{})
 }
 
 // Each line of a case is a statement. Rows and errors are listed.

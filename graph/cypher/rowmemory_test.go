@@ -47,7 +47,7 @@ func TestLimits_CountEverythingInARow(t *testing.T) {
 
 // The database stores a label once, but each combination of labels has its text.
 func TestLimits_CountTheTypesOfNodes(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for i := range 500 {
 		if _, err := d.CreateNode([]string{strings.Repeat("a", 16_000), strings.Repeat("b", i+1)}, nil); err != nil {
 			t.Fatal(err)
@@ -80,7 +80,7 @@ func TestLimits_ReleaseMemory(t *testing.T) {
 			t.Errorf("%.150s: unexpected error: %v", text, err)
 		}
 	}
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	q := mustPrepare(t, `UNWIND range(1, 400) AS i CREATE (n:X {l: size(range(1, 10000))}) SET n.m = size(range(1, 10000)), n += {l: tail(range(1, 100))}`)
 	if _, err := cypher.Write(t.Context(), q, d, cypher.Options{Limits: cypher.Limits{MaxMemoryBytes: 4 << 20}}, &discard{}); err != nil {
 		t.Errorf("properties: unexpected error: %v", err)
@@ -116,12 +116,12 @@ func TestLimits_HeldRowsCountWhatTheyNeed(t *testing.T) {
 		unread + `CREATE ({n: size(list)}) WITH * RETURN sum(i)`,
 		unread + `ORDER BY size(list) RETURN sum(i)`,
 	} {
-		d := graph.NewDraft(g, graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{})
+		d := graph.NewDraft(g, graph.VersionID{Term: 2, Sequence: 1}, graph.DraftLimits{})
 		if _, err := cypher.Write(t.Context(), mustPrepare(t, text), d, cypher.Options{}, &discard{}); err != nil {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
-	d := graph.NewDraft(g, graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(g, graph.VersionID{Term: 2, Sequence: 1}, graph.DraftLimits{})
 	_, err := cypher.Write(t.Context(), mustPrepare(t, unread+`CREATE () RETURN sum(size(list))`), d, cypher.Options{}, &discard{})
 	if limit, ok := errors.AsType[*cypher.LimitError](err); !ok || limit.Limit != "memory" {
 		t.Errorf("a list for each row that is read later: got the error %v, want the memory limit", err)

@@ -232,7 +232,7 @@ func TestCache_HasAMaximumSize(t *testing.T) {
 
 // A condition with rand() is drawn for each match, however few of the pattern's variables it names.
 func TestRead_DrawsARandomConditionForEachMatch(t *testing.T) {
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	fill, err := cypher.Prepare(`CREATE (a:Hub {share: 0.5}) FOREACH (i IN range(1, 200) | CREATE (a)-[:TO]->(:Leaf))`)
 	if err == nil {
 		_, err = cypher.Write(t.Context(), fill, draft, cypher.Options{}, &lines{})

@@ -30,7 +30,7 @@ func TestScores_Have32Bits(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out lines
-		if _, err := cypher.Write(t.Context(), q, graph.NewDraft(g, graph.Stamp{Term: 9}, graph.DraftLimits{}), cypher.Options{}, &out); err != nil {
+		if _, err := cypher.Write(t.Context(), q, graph.NewDraft(g, graph.VersionID{Term: 9}, graph.DraftLimits{}), cypher.Options{}, &out); err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}
 		_, row, _ := strings.Cut(strings.TrimSpace(out.String()), "\n")

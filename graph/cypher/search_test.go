@@ -95,7 +95,7 @@ func TestSearch_NamesMistakes(t *testing.T) {
 		"CREATE FULLTEXT INDEX x FOR (n:A) ON EACH [n.b] OPTIONS {indexConfig: {`fulltext.analyzer`: 'x'}}": "listAvailableAnalyzers",
 		"CREATE FULLTEXT INDEX x FOR (n:A) ON EACH [n.b] OPTIONS {config: {}}":                              "indexConfig",
 	} {
-		if _, err := cypher.Write(t.Context(), mustPrepare(t, text), graph.NewDraft(g, graph.Stamp{Term: 9}, graph.DraftLimits{}), cypher.Options{}, &lines{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := cypher.Write(t.Context(), mustPrepare(t, text), graph.NewDraft(g, graph.VersionID{Term: 9}, graph.DraftLimits{}), cypher.Options{}, &lines{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error with %q", text, err, want)
 		}
 	}

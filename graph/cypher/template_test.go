@@ -48,7 +48,7 @@ func TestCache_SharesPlansAmongLiterals(t *testing.T) {
 				var rows printedRows
 				var summary cypher.Summary
 				if err == nil {
-					draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+					draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 					summary, err = cypher.Write(t.Context(), q, draft, cypher.Options{Parameters: parameters, WarnOfUnknownNames: true}, &rows)
 				}
 				return []any{rows.String(), summary, err}

@@ -16,7 +16,7 @@ func TestExplain_Tree(t *testing.T) {
 	golden(t, "trees.txt", func(t *testing.T, input string) string {
 		q := mustPrepare(t, input)
 		before := g.Meta().Digest
-		d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: 1 << 20}, graph.DraftLimits{})
+		d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: 1 << 20}, graph.DraftLimits{})
 		summary, err := cypher.Write(context.Background(), q, d, cypher.Options{}, &discard{})
 		if err != nil {
 			t.Fatal(err)

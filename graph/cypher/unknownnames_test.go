@@ -11,7 +11,7 @@ import (
 
 func warnings(t *testing.T, g *graph.Graph, text string) []string {
 	t.Helper()
-	d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: 1000}, graph.DraftLimits{})
+	d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: 1000}, graph.DraftLimits{})
 	summary, err := cypher.Write(t.Context(), mustPrepare(t, text), d, cypher.Options{WarnOfUnknownNames: true}, &lines{})
 	if err != nil {
 		t.Fatal(err)

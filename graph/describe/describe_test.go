@@ -14,7 +14,7 @@ import (
 
 // TestGraph_AWideGraphIsToldInPart: the description has the most frequent names and reports that it is partial.
 func TestGraph_AWideGraphIsToldInPart(t *testing.T) {
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	node := func(labels []string, keys int) graph.NodeID {
 		var names []string
 		var values []value.Value
@@ -51,7 +51,7 @@ func TestGraph_AWideGraphIsToldInPart(t *testing.T) {
 		t.Errorf("with a cancelled context: got %v, want context.Canceled", err)
 	}
 	long := strings.Repeat("x", maxDescribedName+1)
-	connected := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	connected := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for i := range 4 { // each relationship has a pattern for each pair of its ends' labels
 		var ends [2]graph.NodeID
 		for e := range ends {

@@ -10,7 +10,7 @@ import (
 
 // TestNodes_GroupsByAllLabels: a label is sampled however many nodes other labels have, and a node counts once.
 func TestNodes_GroupsByAllLabels(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	create := func(count int, labels []string, props *value.Map) {
 		for range count {
 			if _, err := d.CreateNode(labels, props); err != nil {

@@ -69,7 +69,7 @@ func DrawAttributes(t *rapid.T) *value.Map {
 
 // DrawGraph draws a graph with indexes of all kinds, a constraint, an expiry rule and a state record.
 func DrawGraph(t *rapid.T) *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, unlimited)
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, unlimited)
 	for _, x := range []graph.IndexDefinition{
 		{Name: "first", LabelsOrTypes: []string{"A"}, Properties: []string{"a"}},
 		{Name: "both", LabelsOrTypes: []string{"B"}, Properties: []string{"a", "b"}},
@@ -101,7 +101,7 @@ func DrawGraph(t *rapid.T) *graph.Graph {
 
 // DrawWrite returns the version after a few drawn changes.
 func DrawWrite(t *rapid.T, g *graph.Graph) *graph.Graph {
-	d := graph.NewDraft(g, graph.Stamp{Sequence: g.Stamp().Sequence + 1}, unlimited)
+	d := graph.NewDraft(g, graph.VersionID{Sequence: g.Stamp().Sequence + 1}, unlimited)
 	for range 1 + upTo(t, "changes", 12) {
 		change(t, d)
 		must(0, d.FreeUnusedNames()) // the next change may give their ids to other names

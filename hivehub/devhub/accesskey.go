@@ -102,7 +102,7 @@ func checkNewKey(name string, expiresAt *time.Time, now time.Time) error {
 
 // checkFunctions returns an error for a function that a tenant's key cannot have.
 func checkFunctions(names *[]string) error {
-	set, err := tenancy.FunctionSetOf(names)
+	set, err := tenancy.PermissionSetOf(names)
 	if err == nil {
 		err = set.CheckFor(tenancy.RoleTenant)
 	}

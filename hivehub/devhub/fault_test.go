@@ -115,9 +115,9 @@ func TestServe_ClosedListener(t *testing.T) {
 // Users and keys on several pages, with the longest lists of functions, arrive exactly once.
 func TestPages_HaveEveryChangeOnce(t *testing.T) {
 	r := newRig(t)
-	names := make([]string, tenancy.MaxFunctionNames)
+	names := make([]string, tenancy.MaxPermissionNames)
 	for i := range names {
-		names[i] = fmt.Sprintf("%0*d", tenancy.MaxFunctionName, i)
+		names[i] = fmt.Sprintf("%0*d", tenancy.MaxPermissionName, i)
 	}
 	const users, keys = 2*pageRows + 3, 40
 	if err := r.hub.write(func(s *state) (*change, error) {

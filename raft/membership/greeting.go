@@ -79,7 +79,7 @@ func (g *Greeter) Start(hadState bool) (err error) {
 	if g.generations, err = OpenGenerationRegister(g.store, stored, g.config.NodeID, g.peers.Advertise()); err != nil {
 		return g.directoryError(err)
 	}
-	g.peers.HandleCall(protocol.MethodGreet, tenancy.FunctionPeerBootstrap, g.serveGreeting)
+	g.peers.HandleCall(protocol.MethodGreet, tenancy.PermissionPeerBootstrap, g.serveGreeting)
 	g.beginGeneration()
 	addresses := slices.Concat(g.config.Peers, g.config.Join)
 	for _, mark := range g.greeting().Seen {

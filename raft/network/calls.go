@@ -11,14 +11,14 @@ import (
 )
 
 // HandleCall registers a method with one request and one response, for callers that have the permission f.
-func (n *Network) HandleCall(method string, f tenancy.Function, handler peer.CallHandler) {
+func (n *Network) HandleCall(method string, f tenancy.Permission, handler peer.CallHandler) {
 	if n.listener != nil {
 		n.listener.HandleCall(method, admission(f), handler)
 	}
 }
 
 // HandleStream registers a method that responds with frames, for callers that have the permission f.
-func (n *Network) HandleStream(method string, f tenancy.Function, handler peer.StreamHandler) {
+func (n *Network) HandleStream(method string, f tenancy.Permission, handler peer.StreamHandler) {
 	if n.listener != nil {
 		n.listener.HandleStream(method, admission(f), handler)
 	}
@@ -26,11 +26,11 @@ func (n *Network) HandleStream(method string, f tenancy.Function, handler peer.S
 
 // admission maps a peer permission to the callers that have it: any node with a certificate of the cluster may bootstrap or
 // join, and everything else is for members. It panics for a permission that is not granted by peer certificates.
-func admission(f tenancy.Function) peer.Admission {
+func admission(f tenancy.Permission) peer.Admission {
 	switch {
 	case f.Authenticator() != tenancy.ByPeerCertificate:
 		panic("raft: " + f.Name() + " is not a peer permission")
-	case f == tenancy.FunctionPeerBootstrap:
+	case f == tenancy.PermissionPeerBootstrap:
 		return peer.Certificate
 	}
 	return peer.Member

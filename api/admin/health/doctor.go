@@ -45,7 +45,7 @@ type facts struct {
 // Diagnose runs all checks. Errors are *refusal.Error.
 func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis, error) {
 	c := m.config
-	if err := c.Gate.Allow(p, tenancy.FunctionClusterRead); err != nil {
+	if err := c.Gate.Allow(p, tenancy.PermissionClusterRead); err != nil {
 		return Diagnosis{}, err
 	}
 	f := facts{Status: c.Node.Status(ctx), examined: map[string]examination{}, hub: control.Status{State: hivehub.StateOff}, level: c.Machine.FeatureLevel()}

@@ -28,7 +28,7 @@ func (m *Monitor) WatchErasure(e Eraser) { m.eraser.Store(&e) }
 
 // Erasure tells whether all members have erased what this node knows to be deleted. Errors are *apierror.Error.
 func (m *Monitor) Erasure(ctx context.Context, p tenancy.Principal) (types.Erasure, error) {
-	if err := m.config.Gate.Allow(p, tenancy.FunctionClusterRead); err != nil {
+	if err := m.config.Gate.Allow(p, tenancy.PermissionClusterRead); err != nil {
 		return types.Erasure{}, err
 	}
 	return m.askErasers(ctx, eraseCall{Applied: m.config.Machine.Applied()}), nil
@@ -36,7 +36,7 @@ func (m *Monitor) Erasure(ctx context.Context, p tenancy.Principal) (types.Erasu
 
 // Erase makes all members begin to erase what was deleted up to a log index, or until now if that is 0. Errors are *apierror.Error.
 func (m *Monitor) Erase(ctx context.Context, p tenancy.Principal, index uint64) (types.Erasure, error) {
-	if _, err := m.config.Gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil { // a strong read
+	if _, err := m.config.Gate.Registry(ctx, p, tenancy.PermissionClusterWrite); err != nil { // a strong read
 		return types.Erasure{}, err
 	}
 	applied := m.config.Machine.Applied()

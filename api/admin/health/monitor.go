@@ -30,7 +30,7 @@ const (
 
 // Config holds what a monitor depends on.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	Gate    *admission.Gate
 	Digests *digest.Keeper
@@ -56,8 +56,8 @@ type Monitor struct {
 // New returns a monitor and registers its calls.
 func New(c Config) *Monitor {
 	m := &Monitor{config: c}
-	c.Node.HandleCall(methodExamine, tenancy.FunctionPeerStatus, m.serveExamination)
-	c.Node.HandleCall(methodErase, tenancy.FunctionPeerForward, m.serveErase)
+	c.Node.HandleCall(methodExamine, tenancy.PermissionPeerStatus, m.serveExamination)
+	c.Node.HandleCall(methodErase, tenancy.PermissionPeerForward, m.serveErase)
 	return m
 }
 

@@ -30,16 +30,16 @@ const (
 
 // Top ranks the tenants. It is safe for concurrent use.
 type Top struct {
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	node    *raft.Node
 	gate    *admission.Gate
 	recent  *running.Recent
 }
 
 // NewTop returns a view and registers its peer method.
-func NewTop(machine *fsm.Machine, node *raft.Node, gate *admission.Gate, recorder *running.Recent) *Top {
+func NewTop(machine *fsm.StateMachine, node *raft.Node, gate *admission.Gate, recorder *running.Recent) *Top {
 	v := &Top{machine: machine, node: node, gate: gate, recent: recorder}
-	node.HandleCall(methodRecent, tenancy.FunctionPeerStatus, v.serveRecent)
+	node.HandleCall(methodRecent, tenancy.PermissionPeerStatus, v.serveRecent)
 	return v
 }
 
@@ -53,7 +53,7 @@ func (v *Top) serveRecent(_ context.Context, _ string, request []byte) ([]byte, 
 
 // Page returns one page of a ranking. Errors are *apierror.Error.
 func (v *Top) Page(ctx context.Context, p tenancy.Principal, request types.TopRequest) (types.Top, error) {
-	registry, err := v.gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	registry, err := v.gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
 		return types.Top{}, err
 	}

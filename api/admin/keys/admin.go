@@ -17,7 +17,7 @@ import (
 
 // Config holds what an Admin depends on. All fields but Control are required.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	Leader  *leader.Leader
 	Gate    *admission.Gate
@@ -25,7 +25,7 @@ type Config struct {
 	Placer  *cells.Placer
 	Control *control.Plane // nil if no hub is configured
 	// Audited returns an error while the use of a permission cannot be recorded. Record writes to the audit log.
-	Audited func(tenancy.Function) error
+	Audited func(tenancy.Permission) error
 	Record  func(audit.Record)
 }
 
@@ -46,19 +46,19 @@ type Admin struct {
 // NewAdmin adds the operations on keys to a table.
 func NewAdmin(c Config, t *operation.Table) *Admin {
 	a := &Admin{config: c}
-	a.create = operation.Add(t, "key.create", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.createKey))
-	a.order = operation.Add(t, "key.create_at_hub", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.createHubKey))
-	a.revoke = operation.Add(t, "key.revoke", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.revokeSpareKey))
-	a.forceRevoke = operation.Add(t, "key.force_revoke", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.revokeKey))
-	a.rotate = operation.Add(t, "key.rotate", tenancy.FunctionKeyWrite, cells.Published(c.Placer, a.rotateKey))
-	a.derive = operation.Add(t, "key.derive", tenancy.FunctionKeyDerive, cells.Published(c.Placer, a.deriveKey))
-	a.revokeDerived = operation.Add(t, "key.revoke_derived", tenancy.FunctionKeyDerive, cells.Published(c.Placer, a.revokeDerivedKey))
+	a.create = operation.Add(t, "key.create", tenancy.PermissionKeyWrite, cells.Published(c.Placer, a.createKey))
+	a.order = operation.Add(t, "key.create_at_hub", tenancy.PermissionKeyWrite, cells.Published(c.Placer, a.createHubKey))
+	a.revoke = operation.Add(t, "key.revoke", tenancy.PermissionKeyWrite, cells.Published(c.Placer, a.revokeSpareKey))
+	a.forceRevoke = operation.Add(t, "key.force_revoke", tenancy.PermissionKeyWrite, cells.Published(c.Placer, a.revokeKey))
+	a.rotate = operation.Add(t, "key.rotate", tenancy.PermissionKeyWrite, cells.Published(c.Placer, a.rotateKey))
+	a.derive = operation.Add(t, "key.derive", tenancy.PermissionKeyDerive, cells.Published(c.Placer, a.deriveKey))
+	a.revokeDerived = operation.Add(t, "key.revoke_derived", tenancy.PermissionKeyDerive, cells.Published(c.Placer, a.revokeDerivedKey))
 	return a
 }
 
 // List lists the records of all keys by id, as a strong read sees them. They contain no secrets.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionKeyRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionKeyRead)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRec
 // ListOfTenant is like List, for one tenant. Its cost does not depend on the number of tenants. Of a lost tenant it lists
 // the unrevoked keys that the service knows.
 func (a *Admin) ListOfTenant(ctx context.Context, p tenancy.Principal, id string) ([]tenancy.KeyRecord, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionKeyRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionKeyRead)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +85,7 @@ func (a *Admin) ListOfTenant(ctx context.Context, p tenancy.Principal, id string
 
 // ListOwn lists the keys of the principal's tenant. It needs the permission of the audit log, whose records name keys.
 func (a *Admin) ListOwn(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionAuditRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionAuditRead)
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ type Spec struct {
 	Operator    bool
 	Test        bool
 	Name        string
-	Functions   tenancy.FunctionSet
+	Functions   tenancy.PermissionSet
 	ExpiresAtMs int64
 	// Binding confines a tenant's key.
 	Binding tenancy.Binding `msgpack:"-"`

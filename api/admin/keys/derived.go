@@ -20,7 +20,7 @@ const (
 // DerivedSpec describes a key that a tenant's key derives. What it leaves open is inherited.
 type DerivedSpec struct {
 	Name      string
-	Functions tenancy.FunctionSet
+	Functions tenancy.PermissionSet
 	Binding   tenancy.Binding
 	// Lifetime is DefaultDerivedLifetime if zero. The key also ends with its parent.
 	Lifetime time.Duration
@@ -29,7 +29,7 @@ type DerivedSpec struct {
 // Derive creates an expiring key with a part of the principal's rights. It costs a write, which is stored in charged, which
 // may be nil. A key that only reads is also derived when the month's writes are used up. Errors are *apierror.Error.
 func (a *Admin) Derive(ctx context.Context, p tenancy.Principal, spec DerivedSpec, charged *admission.Charge) (Issued, error) {
-	if err := a.config.Gate.Allow(p, tenancy.FunctionKeyDerive); err != nil {
+	if err := a.config.Gate.Allow(p, tenancy.PermissionKeyDerive); err != nil {
 		return Issued{}, err
 	}
 	record, err := a.derivedRecord(p, spec)
@@ -37,7 +37,7 @@ func (a *Admin) Derive(ctx context.Context, p tenancy.Principal, spec DerivedSpe
 		return Issued{}, a.config.Gate.Explain(err)
 	}
 	derived := p.Within(record.AllowedFunctions)
-	if slices.ContainsFunc(tenancy.Functions(), func(f tenancy.Function) bool {
+	if slices.ContainsFunc(tenancy.Permissions(), func(f tenancy.Permission) bool {
 		return f.MayWrite() && derived.Allows(f) && record.Narrowing.Binding.Permits(f)
 	}) {
 		err = a.config.Gate.Charge(ctx, p, true, charged)
@@ -52,7 +52,7 @@ func (a *Admin) Derive(ctx context.Context, p tenancy.Principal, spec DerivedSpe
 
 // ListDerived lists the keys that the principal's key has derived and that have not ended, as a strong read sees them.
 func (a *Admin) ListDerived(ctx context.Context, p tenancy.Principal) ([]tenancy.KeyRecord, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionKeyDerive)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionKeyDerive)
 	if err != nil {
 		return nil, err
 	}
@@ -95,16 +95,16 @@ func (a *Admin) derivedRecord(p tenancy.Principal, spec DerivedSpec) (none tenan
 }
 
 // checkDerivedFunctions refuses a listed function that the derived key would not have.
-func checkDerivedFunctions(parent tenancy.Principal, binding tenancy.Binding, set tenancy.FunctionSet) error {
+func checkDerivedFunctions(parent tenancy.Principal, binding tenancy.Binding, set tenancy.PermissionSet) error {
 	if err := set.CheckFor(tenancy.RoleTenant); err != nil {
 		return err
 	}
 	for _, name := range set.Names() {
-		switch f, _ := tenancy.LookupFunction(name); {
-		case f == tenancy.FunctionKeyDerive:
+		switch f, _ := tenancy.LookupPermission(name); {
+		case f == tenancy.PermissionKeyDerive:
 			return apierror.New(apierror.BadRequest, "A derived key cannot derive keys: leave out %s", f)
 		case !parent.Allows(f):
-			return &tenancy.FunctionNotAllowedError{Function: f}
+			return &tenancy.PermissionNotAllowedError{Function: f}
 		}
 	}
 	if err := binding.CheckFunctions(set); err != nil {

@@ -25,7 +25,7 @@ type hubOrder struct {
 }
 
 func (a *Admin) createAtHub(ctx context.Context, p tenancy.Principal, spec Spec) (Issued, error) {
-	if err := a.config.Gate.Allow(p, tenancy.FunctionKeyWrite); err != nil {
+	if err := a.config.Gate.Allow(p, tenancy.PermissionKeyWrite); err != nil {
 		return Issued{}, err
 	}
 	if !spec.Binding.IsZero() { // the gateway names a key by the hub's id, and a restored cluster may have no record with its binding

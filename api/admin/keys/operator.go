@@ -37,13 +37,13 @@ func (a *Admin) revokeSpareKey(ctx context.Context, p tenancy.Principal, id stri
 
 // createsKeys reports whether a key can make any other, and is not about to end by a rotation.
 func (a *Admin) createsKeys(key *tenancy.KeyRecord) bool {
-	return key.RevokedAtMs == 0 && key.Live(a.config.Node.NowMs()) && key.AllowedFunctions.Allows(key.Role, tenancy.FunctionKeyWrite)
+	return key.RevokedAtMs == 0 && key.Live(a.config.Node.NowMs()) && key.AllowedFunctions.Allows(key.Role, tenancy.PermissionKeyWrite)
 }
 
 // AddOffline adds a key that was put into this node's data directory (R32). No node asks another to create a key without a
 // credential, so this node takes over the leadership first. After an error the call may be repeated.
 func (a *Admin) AddOffline(ctx context.Context, record tenancy.KeyRecord) error {
-	if err := a.config.Audited(tenancy.FunctionKeyWrite); err != nil {
+	if err := a.config.Audited(tenancy.PermissionKeyWrite); err != nil {
 		return err
 	}
 	if _, known := a.config.Machine.Registry().Key(record.ID); !known {

@@ -61,9 +61,9 @@ type Overview struct {
 // NewAdmin adds the operations on plans to a table.
 func NewAdmin(catalog *Catalog, cells Cells, gate *admission.Gate, operations *operation.Table, nowMs func() int64) *Admin {
 	a := &Admin{catalog: catalog, cells: cells, gate: gate, nowMs: nowMs, changing: make(chan struct{}, 1)}
-	a.create = operation.Add(operations, "plan.create", tenancy.FunctionTenantWrite, a.onLeader(added))
-	a.change = operation.Add(operations, "plan.change", tenancy.FunctionTenantWrite, a.onLeader(changed))
-	a.remove = operation.Add(operations, "plan.remove", tenancy.FunctionTenantWrite, a.onLeader(a.removed))
+	a.create = operation.Add(operations, "plan.create", tenancy.PermissionTenantWrite, a.onLeader(added))
+	a.change = operation.Add(operations, "plan.change", tenancy.PermissionTenantWrite, a.onLeader(changed))
+	a.remove = operation.Add(operations, "plan.remove", tenancy.PermissionTenantWrite, a.onLeader(a.removed))
 	return a
 }
 
@@ -85,7 +85,7 @@ func (a *Admin) Remove(ctx context.Context, p tenancy.Principal, name string) er
 
 // List returns the plans, as a strong read sees them.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal) (Overview, error) {
-	if _, err := a.gate.Registry(ctx, p, tenancy.FunctionTenantRead); err != nil {
+	if _, err := a.gate.Registry(ctx, p, tenancy.PermissionTenantRead); err != nil {
 		return Overview{}, err
 	}
 	return a.overview(ctx), nil

@@ -28,7 +28,7 @@ const (
 
 // Catalog is safe for concurrent use. Its methods that change something run on the leader.
 type Catalog struct {
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	command Proposer
 	logger  *slog.Logger
 	// rolledOut holds the edition that all tenants have. Its receiver runs a rollout, and puts an edition back.
@@ -45,7 +45,7 @@ type edition struct {
 type Proposer func(context.Context, func(command.Header) command.Command) (fsm.Result, error)
 
 // NewCatalog returns the catalog of a machine.
-func NewCatalog(machine *fsm.Machine, propose Proposer, logger *slog.Logger) *Catalog {
+func NewCatalog(machine *fsm.StateMachine, propose Proposer, logger *slog.Logger) *Catalog {
 	c := &Catalog{machine: machine, command: propose, logger: logger, rolledOut: make(chan edition, 1)}
 	c.rolledOut <- edition{}
 	return c

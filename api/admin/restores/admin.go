@@ -87,15 +87,15 @@ type DatabaseInfo struct {
 
 // Config holds what an Admin depends on. All fields but Control are required.
 type Config struct {
-	Machine  *fsm.Machine
-	Node     *raft.Node
-	Leader   *leader.Leader
-	Gate     *admission.Gate
-	Lanes    *writequeue.Lanes
-	Catalog  *plans.Catalog
-	Cells    *cells.Admin
-	Importer *cells.Importer
-	Control  *control.Plane // nil if no hub is configured
+	Machine     *fsm.StateMachine
+	Node        *raft.Node
+	Leader      *leader.Leader
+	Gate        *admission.Gate
+	WriteQueues *writequeue.Set
+	Catalog     *plans.Catalog
+	Cells       *cells.Admin
+	Importer    *cells.Importer
+	Control     *control.Plane // nil if no hub is configured
 }
 
 // Admin serves restores and imports on any node. It is safe for concurrent use, and its errors are *refusal.Error.
@@ -114,13 +114,13 @@ type Admin struct {
 // NewAdmin adds the operations of restores and imports to a table.
 func NewAdmin(c Config, t *operation.Table) *Admin {
 	a := &Admin{config: c}
-	a.importInto = operation.Add(t, "tenant.import", tenancy.FunctionTenantWrite, a.importTenant)
-	a.prepare = operation.Add(t, "restore.prepare", tenancy.FunctionTenantWrite, a.prepareRestore)
-	a.fill = operation.Add(t, "restore.fill", tenancy.FunctionTenantWrite, a.fillRestore)
-	a.swap = operation.Add(t, "restore.swap", tenancy.FunctionTenantWrite, a.swapRestore)
-	a.discard = operation.Add(t, "restore.discard", tenancy.FunctionTenantWrite, a.discardRestore)
-	a.begin = operation.Add(t, "import.begin", tenancy.FunctionTenantWrite, a.beginImport)
-	a.admit = operation.Add(t, "import.admit", tenancy.FunctionTenantWrite, a.admitImport)
+	a.importInto = operation.Add(t, "tenant.import", tenancy.PermissionTenantWrite, a.importTenant)
+	a.prepare = operation.Add(t, "restore.prepare", tenancy.PermissionTenantWrite, a.prepareRestore)
+	a.fill = operation.Add(t, "restore.fill", tenancy.PermissionTenantWrite, a.fillRestore)
+	a.swap = operation.Add(t, "restore.swap", tenancy.PermissionTenantWrite, a.swapRestore)
+	a.discard = operation.Add(t, "restore.discard", tenancy.PermissionTenantWrite, a.discardRestore)
+	a.begin = operation.Add(t, "import.begin", tenancy.PermissionTenantWrite, a.beginImport)
+	a.admit = operation.Add(t, "import.admit", tenancy.PermissionTenantWrite, a.admitImport)
 	return a
 }
 
@@ -150,7 +150,7 @@ func (a *Admin) Discard(ctx context.Context, p tenancy.Principal, id ID) error {
 // List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them. The sets of its own copies come before all
 // others.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([]Info, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
 		return nil, err
 	}

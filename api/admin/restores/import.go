@@ -94,7 +94,7 @@ func (a *Admin) importTenant(ctx context.Context, _ tenancy.Principal, in Import
 	})
 }
 
-// writePiece runs the write of a piece in the database's lane, and returns what the database holds after it.
+// writePiece runs the write of a piece in the database's write queue, and returns what the database holds after it.
 func (a *Admin) writePiece(ctx context.Context, place fsm.Place, background bool, write func(*graph.Graph, *graph.Draft) error) (ImportState, uint64, error) {
 	var made graph.Meta
 	job := &writequeue.Job{
@@ -110,7 +110,7 @@ func (a *Admin) writePiece(ctx context.Context, place fsm.Place, background bool
 			return cypher.Summary{}, nil
 		},
 	}
-	result, err := a.config.Lanes.Run(ctx, a.config.Leader.Term(), place, job)
+	result, err := a.config.WriteQueues.Run(ctx, a.config.Leader.Term(), place, job)
 	if err != nil {
 		return ImportState{}, 0, err
 	}

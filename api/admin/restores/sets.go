@@ -144,7 +144,7 @@ func (a *Admin) swapRestore(ctx context.Context, _ tenancy.Principal, in Swap) (
 	if err != nil {
 		return Info{}, 0, err
 	}
-	var verified []graph.Stamp
+	var verified []graph.VersionID
 	var guard *command.SwapGuard
 	if set != nil && !set.Retained() && !set.Copy { // Apply knows whether a missing set was swapped in before
 		if verified, err = a.verifySet(ctx, tenant, set); err != nil {
@@ -165,8 +165,8 @@ func (a *Admin) swapRestore(ctx context.Context, _ tenancy.Principal, in Swap) (
 
 // verifySet compares the databases of a prepared set with the digests of their backup, and returns the versions that it has
 // compared. It waits for their indexes, so that the first queries after the swap do not have to.
-func (a *Admin) verifySet(ctx context.Context, tenant tenancy.ID, set *fsm.DatabaseSet) ([]graph.Stamp, error) {
-	stamps := make([]graph.Stamp, 0, len(set.Members))
+func (a *Admin) verifySet(ctx context.Context, tenant tenancy.ID, set *fsm.DatabaseSet) ([]graph.VersionID, error) {
+	stamps := make([]graph.VersionID, 0, len(set.Members))
 	for _, m := range set.Members {
 		pinned, err := a.config.Machine.Writable(ctx, tenant, m.Number, graph.NeedAll)
 		if err != nil {

@@ -98,10 +98,10 @@ func (a *Admin) Locate(ctx context.Context, p tenancy.Principal, r *TenantImport
 }
 
 func (a *Admin) allowImport(p tenancy.Principal, r *TenantImport) error {
-	if err := a.config.Gate.Allow(p, tenancy.FunctionTenantWrite); err != nil || len(r.Keys) == 0 && !r.SameTenant {
+	if err := a.config.Gate.Allow(p, tenancy.PermissionTenantWrite); err != nil || len(r.Keys) == 0 && !r.SameTenant {
 		return err
 	}
-	return a.config.Gate.Allow(p, tenancy.FunctionKeyWrite)
+	return a.config.Gate.Allow(p, tenancy.PermissionKeyWrite)
 }
 
 // BeginImport prepares hidden databases for the file's, or returns those of an interrupted run.
@@ -359,7 +359,7 @@ func (a *Admin) admitOpen(ctx context.Context, r *TenantImport, open fsm.OpenImp
 }
 
 // verifyImport is verifySet for a set that must have the databases of a request.
-func (a *Admin) verifyImport(ctx context.Context, id tenancy.ID, set *fsm.DatabaseSet, r *TenantImport) ([]graph.Stamp, error) {
+func (a *Admin) verifyImport(ctx context.Context, id tenancy.ID, set *fsm.DatabaseSet, r *TenantImport) ([]graph.VersionID, error) {
 	announced := func(m fsm.SetMember, d command.RestoreDatabase) bool { return m.Digest == d.Digest }
 	if set.Retained() || set.Copy || set.Only != r.Plan.Only || !slices.EqualFunc(set.Members, r.Plan.Databases, announced) {
 		return nil, fsm.ErrSetUnknown

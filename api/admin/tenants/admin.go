@@ -21,18 +21,18 @@ import (
 
 // Config holds what an Admin depends on. All fields but Control are required.
 type Config struct {
-	Machine *fsm.Machine
-	Leader  *leader.Leader
-	Lanes   *writequeue.Lanes
-	Gate    *admission.Gate
-	Meter   *meter.Meter
-	Control *control.Plane // nil if no hub is configured
-	Catalog *plans.Catalog
-	Plans   *plans.Admin
-	Placer  *cells.Placer
-	Cells   *cells.Admin
-	Router  *cells.Router
-	Logger  *slog.Logger
+	Machine     *fsm.StateMachine
+	Leader      *leader.Leader
+	WriteQueues *writequeue.Set
+	Gate        *admission.Gate
+	Meter       *meter.Meter
+	Control     *control.Plane // nil if no hub is configured
+	Catalog     *plans.Catalog
+	Plans       *plans.Admin
+	Placer      *cells.Placer
+	Cells       *cells.Admin
+	Router      *cells.Router
+	Logger      *slog.Logger
 	// Settings are those of [compatibility].
 	Settings tenancy.Settings
 }
@@ -49,15 +49,15 @@ type Admin struct {
 // NewAdmin adds the operations on tenants to a table.
 func NewAdmin(c Config, t *operation.Table) *Admin {
 	a := &Admin{config: c}
-	a.create = operation.Add(t, "tenant.create", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.createTenant))
-	a.update = operation.Add(t, "tenant.update", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.updateTenant))
-	a.remove = operation.Add(t, "tenant.delete", tenancy.FunctionTenantWrite, cells.Published(c.Placer, a.deleteTenant))
+	a.create = operation.Add(t, "tenant.create", tenancy.PermissionTenantWrite, cells.Published(c.Placer, a.createTenant))
+	a.update = operation.Add(t, "tenant.update", tenancy.PermissionTenantWrite, cells.Published(c.Placer, a.updateTenant))
+	a.remove = operation.Add(t, "tenant.delete", tenancy.PermissionTenantWrite, cells.Published(c.Placer, a.deleteTenant))
 	return a
 }
 
 // List lists the accounts by number, as a strong read sees them.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.Account, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (a *Admin) List(ctx context.Context, p tenancy.Principal) ([]tenancy.Accoun
 
 // ListAfter is like List, but lists up to limit accounts after an id, and reports whether there are more. It lacks lost tenants.
 func (a *Admin) ListAfter(ctx context.Context, p tenancy.Principal, after tenancy.ID, limit int) (_ []tenancy.Account, more bool, _ error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
 		return nil, false, err
 	}
@@ -77,7 +77,7 @@ func (a *Admin) ListAfter(ctx context.Context, p tenancy.Principal, after tenanc
 
 // ListNamed is like List, but lists only the account with a name, if there is one.
 func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string) ([]tenancy.Account, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
 		return nil, err
 	}
@@ -111,8 +111,8 @@ func (a *Admin) explainLost(id tenancy.ID, code apierror.Code) (name string, _ e
 }
 
 // Elsewhere yields the tenants that this cell knows but does not own. Call it after one of the lists, which checks the permission.
-func (a *Admin) Elsewhere() iter.Seq2[tenancy.ID, tenancy.Residence] {
-	return func(yield func(tenancy.ID, tenancy.Residence) bool) {
+func (a *Admin) Elsewhere() iter.Seq2[tenancy.ID, tenancy.Ownership] {
+	return func(yield func(tenancy.ID, tenancy.Ownership) bool) {
 		for id, residence := range a.config.Machine.Registry().Residences() {
 			if !residence.Phase.Owns() && !yield(id, residence) {
 				return
@@ -134,7 +134,7 @@ func (a *Admin) LostCount() (int, error) {
 
 // Get returns one account, as a strong read sees it.
 func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
 		return tenancy.Account{}, err
 	}

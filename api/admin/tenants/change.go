@@ -51,7 +51,7 @@ func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) 
 		}
 	}
 	if id, err := tenancy.ParseID(change.ID); err == nil && change.Name != nil && !change.ReuseName {
-		if err := a.config.Gate.Allow(p, tenancy.FunctionTenantWrite); err != nil {
+		if err := a.config.Gate.Allow(p, tenancy.PermissionTenantWrite); err != nil {
 			return tenancy.Account{}, err
 		}
 		if err := a.config.Placer.CheckFormerName(ctx, id, *change.Name); err != nil {
@@ -128,7 +128,7 @@ func (a *Admin) guardIDForm(ctx context.Context, account *tenancy.Account, form 
 	if a.hasNodes(account.ID) { // without disturbing its writes
 		return refused
 	}
-	return a.config.Lanes.ChangeIDForm(ctx, account.ID, func() error {
+	return a.config.WriteQueues.ChangeIDForm(ctx, account.ID, func() error {
 		if a.hasNodes(account.ID) {
 			return refused
 		}

@@ -32,7 +32,7 @@ type specExtension struct {
 
 // Place returns the cell in which a tenant is to be created, and whether that cell is a remote one. label may be "".
 func (a *Admin) Place(ctx context.Context, p tenancy.Principal, spec Spec, label string) (tenancy.Location, bool, error) {
-	if err := a.config.Gate.Allow(p, tenancy.FunctionTenantWrite); err != nil {
+	if err := a.config.Gate.Allow(p, tenancy.PermissionTenantWrite); err != nil {
 		return tenancy.Location{}, false, err
 	}
 	if a.config.Router.Active() { // a tenant that cannot be created must not hold its name
@@ -71,7 +71,7 @@ func (a *Admin) checkTenantSpec(spec Spec) error {
 
 // Create creates a tenant and its database "default".
 func (a *Admin) Create(ctx context.Context, p tenancy.Principal, spec Spec) (tenancy.Account, error) {
-	if !spec.ReuseName && p.Allows(tenancy.FunctionTenantWrite) {
+	if !spec.ReuseName && p.Allows(tenancy.PermissionTenantWrite) {
 		if err := a.config.Placer.CheckFormerName(ctx, tenancy.ID{}, spec.Name); err != nil {
 			return tenancy.Account{}, err
 		}

@@ -50,15 +50,15 @@ func (a *Admin) OwnUsage(ctx context.Context, p tenancy.Principal) (Usage, error
 	if binding := p.Binding(); !binding.IsZero() {
 		return Usage{}, a.config.Gate.Explain(&tenancy.BindingError{Wanted: "the figures of the whole tenant", Binding: binding})
 	}
-	return a.strongUsage(ctx, p, tenancy.FunctionStatsRead, p.Tenant().String())
+	return a.strongUsage(ctx, p, tenancy.PermissionStatsRead, p.Tenant().String())
 }
 
 // Usage returns any tenant's usage, for operators, as a strong read sees it.
 func (a *Admin) Usage(ctx context.Context, p tenancy.Principal, id string) (Usage, error) {
-	return a.strongUsage(ctx, p, tenancy.FunctionTenantRead, id)
+	return a.strongUsage(ctx, p, tenancy.PermissionTenantRead, id)
 }
 
-func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, function tenancy.Function, id string) (Usage, error) {
+func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, function tenancy.Permission, id string) (Usage, error) {
 	registry, err := a.config.Gate.Registry(ctx, p, function)
 	if err != nil {
 		return Usage{}, err

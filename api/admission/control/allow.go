@@ -18,7 +18,7 @@ const (
 
 // Allowed narrows the permissions of callers whom the gateway or a key of the hub identifies. The zero value narrows none.
 type Allowed struct {
-	byKey map[string]tenancy.FunctionSet // by the hub's access key id; "" for all others
+	byKey map[string]tenancy.PermissionSet // by the hub's access key id; "" for all others
 }
 
 // ParseAllowed parses a list. An item is permissions separated by spaces, or "all" or "none"; with "<access key id>=" before
@@ -37,7 +37,7 @@ func ParseAllowed(items []string) (Allowed, error) {
 		}
 		names[keyID] = append(names[keyID], strings.Fields(list)...)
 	}
-	allowed := Allowed{byKey: map[string]tenancy.FunctionSet{}}
+	allowed := Allowed{byKey: map[string]tenancy.PermissionSet{}}
 	for _, keyID := range slices.Sorted(maps.Keys(names)) {
 		set, err := parsePermissions(names[keyID])
 		if err != nil {
@@ -48,19 +48,19 @@ func ParseAllowed(items []string) (Allowed, error) {
 	return allowed, nil
 }
 
-func parsePermissions(names []string) (tenancy.FunctionSet, error) {
+func parsePermissions(names []string) (tenancy.PermissionSet, error) {
 	if len(names) == 1 && names[0] == allowAll {
-		return tenancy.EveryFunction(), nil
+		return tenancy.EveryPermission(), nil
 	}
 	if len(names) == 1 && names[0] == allowNone {
-		return tenancy.FunctionSet{}, nil
+		return tenancy.PermissionSet{}, nil
 	}
 	for _, name := range names {
-		if f, ok := tenancy.LookupFunction(name); !ok || !tenancy.EveryFunction().Allows(tenancy.RoleTenant, f) {
-			return tenancy.FunctionSet{}, fmt.Errorf("%q is not a permission of tenants (%q and %q must stand alone)", name, allowAll, allowNone)
+		if f, ok := tenancy.LookupPermission(name); !ok || !tenancy.EveryPermission().Allows(tenancy.RoleTenant, f) {
+			return tenancy.PermissionSet{}, fmt.Errorf("%q is not a permission of tenants (%q and %q must stand alone)", name, allowAll, allowNone)
 		}
 	}
-	return tenancy.OnlyFunctions(names...)
+	return tenancy.OnlyPermissions(names...)
 }
 
 // Items returns the list that ParseAllowed parses into a, in a fixed order.
@@ -74,7 +74,7 @@ func (a Allowed) Items() []string {
 	return items
 }
 
-func permissionsText(set tenancy.FunctionSet) string {
+func permissionsText(set tenancy.PermissionSet) string {
 	switch names := set.Names(); {
 	case set.Absent():
 		return allowAll
@@ -85,11 +85,11 @@ func permissionsText(set tenancy.FunctionSet) string {
 	}
 }
 
-func (a Allowed) of(accessKeyID string) tenancy.FunctionSet {
+func (a Allowed) of(accessKeyID string) tenancy.PermissionSet {
 	for _, id := range [...]string{accessKeyID, ""} {
 		if set, ok := a.byKey[id]; ok {
 			return set
 		}
 	}
-	return tenancy.EveryFunction()
+	return tenancy.EveryPermission()
 }

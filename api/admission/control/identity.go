@@ -65,7 +65,7 @@ func (p *Plane) Principal(registry *fsm.Registry, keyID string, version uint64) 
 	if !ok || !byGateway || !p.Polls() || !p.config.Published.Gateway || account.UserID == "" {
 		return tenancy.Principal{}, tenancy.ErrInvalidToken
 	}
-	record := tenancy.KeyRecord{Role: tenancy.RoleTenant, Tenant: tenant, AllowedFunctions: tenancy.EveryFunction()}
+	record := tenancy.KeyRecord{Role: tenancy.RoleTenant, Tenant: tenant, AllowedFunctions: tenancy.EveryPermission()}
 	if stored, ok := registry.HubKey(accessKeyID); ok { // its tenant and a revocation here also hold at the gateway
 		record = *stored
 	} else if accessKeyID != "" {
@@ -83,6 +83,6 @@ func (p *Plane) Principal(registry *fsm.Registry, keyID string, version uint64) 
 }
 
 // KeyLimit returns the most that hivehub.allow leaves to a key of the hub.
-func (p *Plane) KeyLimit(accessKeyID string) tenancy.FunctionSet {
+func (p *Plane) KeyLimit(accessKeyID string) tenancy.PermissionSet {
 	return p.config.Published.Allowed.of(accessKeyID)
 }

@@ -51,14 +51,14 @@ type Node interface {
 	Self() network.Contact
 	Leader() (network.Contact, bool)
 	Call(ctx context.Context, nodeID, method string, request []byte) ([]byte, error)
-	HandleCall(method string, function tenancy.Function, handler peer.CallHandler)
+	HandleCall(method string, function tenancy.Permission, handler peer.CallHandler)
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
 // Config holds what a plane depends on.
 type Config struct {
 	Settings
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    Node
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
 	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
@@ -132,11 +132,11 @@ func New(c Config) (*Plane, error) {
 	p.learner = hivehub.NewLearner(hivehub.NodeQuestions, p.askLeader)
 	p.learner.Open(p.life)
 	p.work.Go(p.tellDue)
-	c.Node.HandleCall(methodAdmit, tenancy.FunctionPeerForward, p.serveAdmit)
-	c.Node.HandleCall(methodRefresh, tenancy.FunctionPeerForward, p.serveRefresh)
-	c.Node.HandleCall(methodLearn, tenancy.FunctionPeerForward, p.serveLearn)
-	c.Node.HandleCall(methodPull, tenancy.FunctionPeerForward, p.servePull)
-	c.Node.HandleCall(methodStatus, tenancy.FunctionPeerStatus, p.serveStatus)
+	c.Node.HandleCall(methodAdmit, tenancy.PermissionPeerForward, p.serveAdmit)
+	c.Node.HandleCall(methodRefresh, tenancy.PermissionPeerForward, p.serveRefresh)
+	c.Node.HandleCall(methodLearn, tenancy.PermissionPeerForward, p.serveLearn)
+	c.Node.HandleCall(methodPull, tenancy.PermissionPeerForward, p.servePull)
+	c.Node.HandleCall(methodStatus, tenancy.PermissionPeerStatus, p.serveStatus)
 	return p, nil
 }
 

@@ -31,7 +31,7 @@ const (
 // Config holds the settings and what a poller depends on. None has a default.
 type Config struct {
 	Client  *hivehub.Client
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	// Command proposes a system command in the term that this node leads, and waits for its outcome.
 	Command func(ctx context.Context, make func(command.Header) command.Command) (fsm.Result, error)
 	// DelayMove keeps a tenant from moving to another cell until end is called. It is false if a move has begun.

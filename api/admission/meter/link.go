@@ -37,7 +37,7 @@ type LinkConfig struct {
 	// Dir is the directory of the spending files, and Cluster is the cluster's id.
 	Dir, Cluster string
 	Files        files.System
-	Machine      *fsm.Machine
+	Machine      *fsm.StateMachine
 	Node         *raft.Node
 	Leader       *leader.Leader
 	// Resident returns the tenants whose data the leader holds in memory, which are sent along with a tick (R22). It
@@ -77,11 +77,11 @@ func Connect(c LinkConfig) (l *Link, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Node.HandleCall(methodReport, tenancy.FunctionPeerStatus, l.serveReport)
-	c.Node.HandleCall(methodBorrow, tenancy.FunctionPeerStatus, l.serveBorrow)
-	c.Node.HandleCall(methodConsent, tenancy.FunctionPeerStatus, l.serveConsent)
-	c.Node.HandleCall(methodLocal, tenancy.FunctionPeerStatus, l.serveLocal)
-	c.Node.HandleCall(methodRecall, tenancy.FunctionPeerStatus, l.serveRecall)
+	c.Node.HandleCall(methodReport, tenancy.PermissionPeerStatus, l.serveReport)
+	c.Node.HandleCall(methodBorrow, tenancy.PermissionPeerStatus, l.serveBorrow)
+	c.Node.HandleCall(methodConsent, tenancy.PermissionPeerStatus, l.serveConsent)
+	c.Node.HandleCall(methodLocal, tenancy.PermissionPeerStatus, l.serveLocal)
+	c.Node.HandleCall(methodRecall, tenancy.PermissionPeerStatus, l.serveRecall)
 	return l, nil
 }
 

@@ -71,7 +71,7 @@ func (s Settings) explain(ctx context.Context, token string, e *Explanation) err
 	p, err := Principal(anyTenant{}, id, version, 0)
 	e.ExpiresAt, e.Databases, e.MemoryScope = time.UnixMilli(grant.ExpiresAtMs).UTC(), p.Binding().Databases(), p.Binding().Scope()
 	e.DataRole, e.Attributes = p.Binding().Restriction().Role(), p.Binding().Restriction().Attributes()
-	for _, f := range tenancy.Functions() {
+	for _, f := range tenancy.Permissions() {
 		if f.Grantable() && p.Allows(f) {
 			e.Permissions = append(e.Permissions, f.Name())
 		}

@@ -17,16 +17,16 @@ const (
 )
 
 // grants reports whether a word of a token's permissions claim grants f.
-func grants(word string, f tenancy.Function) bool {
+func grants(word string, f tenancy.Permission) bool {
 	switch {
-	case !f.Grantable() || f.Administrative() || f == tenancy.FunctionKeyDerive:
+	case !f.Grantable() || f.Administrative() || f == tenancy.PermissionKeyDerive:
 		return false
 	case word == bundleMemory:
 		return f.Memory()
 	case word == bundleRead: // mcp.execute_cypher writes if its query does
-		return !f.Writes() && f != tenancy.FunctionMCPExecuteCypher && f != tenancy.FunctionAuditRead
+		return !f.Writes() && f != tenancy.PermissionMCPExecuteCypher && f != tenancy.PermissionAuditRead
 	case word == bundleWrite:
-		return f != tenancy.FunctionDatabaseWrite && f != tenancy.FunctionAuditRead
+		return f != tenancy.PermissionDatabaseWrite && f != tenancy.PermissionAuditRead
 	}
 	return word == f.Name()
 }
@@ -34,7 +34,7 @@ func grants(word string, f tenancy.Function) bool {
 // permissionsByWord has the names of the permissions for each word that grants any.
 var permissionsByWord = func() map[string][]string {
 	table := map[string][]string{}
-	for _, f := range tenancy.Functions() {
+	for _, f := range tenancy.Permissions() {
 		for _, word := range []string{bundleRead, bundleWrite, bundleMemory, f.Name()} {
 			if grants(word, f) {
 				table[word] = append(table[word], f.Name())
@@ -114,7 +114,7 @@ func Principal(directory tenancy.Directory, id string, version uint64, nowMs int
 	for _, word := range rights["allow"] {
 		names = append(names, permissionsByWord[word]...)
 	}
-	functions, badFunctions := tenancy.OnlyFunctions(names...)
+	functions, badFunctions := tenancy.OnlyPermissions(names...)
 	if badTenant != nil || badRights != nil || badBinding != nil || badFunctions != nil || int64(version) <= 0 {
 		return tenancy.Principal{}, tenancy.ErrInvalidToken
 	}

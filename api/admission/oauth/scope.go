@@ -73,7 +73,7 @@ func granting(permission string) func(word string) bool {
 }
 
 // LacksScope reports whether p stands for a token none of whose words grants f, while another word would.
-func LacksScope(p tenancy.Principal, f tenancy.Function) bool {
+func LacksScope(p tenancy.Principal, f tenancy.Permission) bool {
 	if !IsKeyID(p.KeyID()) || f.IsZero() || permissionsByWord[f.Name()] == nil || p.Restricted() && !p.Binding().Permits(f) {
 		return false
 	}

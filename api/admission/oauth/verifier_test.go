@@ -156,24 +156,24 @@ func TestVerify_ReadsTheClaimsOfKnownProviders(t *testing.T) {
 		settings   Settings
 		claims     object
 		tenant     string
-		has, lacks tenancy.Function
+		has, lacks tenancy.Permission
 		databases  []string
 		scope      string
 	}{
 		"Keycloak": {
 			Settings{TenantClaim: "organization", PermissionsClaim: "resource_access.nexus.roles"},
 			object{"organization": []string{"acme"}, "resource_access": object{"nexus": object{"roles": []string{"uma_protection", "cypher.read"}}}, "aud": []string{"account", oidctest.Resource}},
-			"acme", tenancy.FunctionCypherRead, tenancy.FunctionMCPReadCypher, nil, "",
+			"acme", tenancy.PermissionCypherRead, tenancy.PermissionMCPReadCypher, nil, "",
 		},
 		"Auth0": {
 			Settings{TenantClaim: "https://example.com/tenant.id", PermissionsClaim: "permissions", MemoryScopeClaim: "sub"},
 			object{"https://example.com/tenant.id": 42, "permissions": []string{"nexus.write"}, "sub": "auth0|a?allow=cypher.read&scope=b"},
-			"42", tenancy.FunctionMCPRemember, tenancy.FunctionCypherRead, nil, "auth0|a?allow=cypher.read&scope=b",
+			"42", tenancy.PermissionMCPRemember, tenancy.PermissionCypherRead, nil, "auth0|a?allow=cypher.read&scope=b",
 		},
 		"Entra ID": {
 			Settings{TenantClaim: "tid", PermissionsClaim: "scp", DatabasesClaim: "roles"},
 			object{"tid": "9188040d", "scp": "nexus.read database.write", "roles": []string{"sales", "neo4j"}, "nbf": time.Now().Unix() + 30},
-			"9188040d", tenancy.FunctionDatabaseWrite, tenancy.FunctionMCPExecuteCypher, []string{"sales", "default"}, "",
+			"9188040d", tenancy.PermissionDatabaseWrite, tenancy.PermissionMCPExecuteCypher, []string{"sales", "default"}, "",
 		},
 	} {
 		s := c.settings

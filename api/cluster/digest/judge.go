@@ -19,7 +19,7 @@ type judgement struct {
 
 // content identifies the content of a database.
 type content struct {
-	stamp  graph.Stamp
+	stamp  graph.VersionID
 	digest graph.Digest
 }
 

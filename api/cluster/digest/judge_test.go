@@ -21,7 +21,7 @@ func votes(text string) (list []fsm.Vote) {
 			_ = i
 			list = append(list, fsm.Vote{
 				Place: fsm.Place{Tenant: tenancy.IDFromNumber(1), Database: tenancy.DatabaseID(len(list))},
-				Stamp: graph.Stamp{Term: 1}, Digest: graph.Digest{c}, Whole: true,
+				Stamp: graph.VersionID{Term: 1}, Digest: graph.Digest{c}, Whole: true,
 			})
 		}
 	}

@@ -30,7 +30,7 @@ const (
 
 // Config holds what a Keeper depends on.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	Logger  *slog.Logger
 	// Mark proposes a mark that starts at a position in the list of databases. It returns the mark's log index once this

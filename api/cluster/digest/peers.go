@@ -95,7 +95,7 @@ func votesOf(list []voteOnWire) []fsm.Vote {
 	votes := make([]fsm.Vote, len(list))
 	for i, v := range list {
 		votes[i] = fsm.Vote{
-			Place: v.Place.place(), Stamp: graph.Stamp{Term: v.Term, Sequence: v.Sequence}, Digest: v.Digest, Whole: v.Whole,
+			Place: v.Place.place(), Stamp: graph.VersionID{Term: v.Term, Sequence: v.Sequence}, Digest: v.Digest, Whole: v.Whole,
 		}
 	}
 	return votes
@@ -109,11 +109,11 @@ func sumOf(votes []fsm.Vote) []byte {
 }
 
 func (k *Keeper) register() {
-	k.config.Node.HandleCall(methodVotes, tenancy.FunctionPeerDigest, k.serveVotes)
-	k.config.Node.HandleCall(methodVerdict, tenancy.FunctionPeerDigest, k.serveVerdict)
-	k.config.Node.HandleCall(methodDamage, tenancy.FunctionPeerDigest, k.serveDamage)
-	k.config.Node.HandleCall(methodSources, tenancy.FunctionPeerDigest, k.serveSources)
-	k.config.Node.HandleStream(methodStore, tenancy.FunctionPeerDigest, k.serveStore)
+	k.config.Node.HandleCall(methodVotes, tenancy.PermissionPeerDigest, k.serveVotes)
+	k.config.Node.HandleCall(methodVerdict, tenancy.PermissionPeerDigest, k.serveVerdict)
+	k.config.Node.HandleCall(methodDamage, tenancy.PermissionPeerDigest, k.serveDamage)
+	k.config.Node.HandleCall(methodSources, tenancy.PermissionPeerDigest, k.serveSources)
+	k.config.Node.HandleStream(methodStore, tenancy.PermissionPeerDigest, k.serveStore)
 }
 
 // collectVotes collects the votes of voters and learners. Nodes that do not answer in time are left out.

@@ -31,9 +31,9 @@ type Certificate struct {
 // Certificates gives each member its part of a renewal, and returns what all use then. missing names those that did not answer.
 // Errors are *apierror.Error.
 func (g *Group) Certificates(ctx context.Context, p tenancy.Principal, renewal Renewal) (list []Certificate, missing []string, err error) {
-	function := tenancy.FunctionClusterRead
+	function := tenancy.PermissionClusterRead
 	if len(renewal.Certificates) > 0 {
-		function = tenancy.FunctionClusterWrite
+		function = tenancy.PermissionClusterWrite
 	}
 	if err := g.config.Gate.Allow(p, function); err != nil {
 		return nil, nil, err
@@ -78,12 +78,12 @@ func (g *Group) renew(renewal Renewal) Certificate {
 
 // Invite holds an invitation on this node, and returns the address at which it can be claimed. Errors are *apierror.Error.
 func (g *Group) Invite(p tenancy.Principal, invitation peer.Invitation) (string, error) {
-	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterWrite); err != nil {
+	if err := g.config.Gate.Allow(p, tenancy.PermissionClusterWrite); err != nil {
 		return "", err
 	}
 	invitation.Claimed = func(by string) {
 		g.config.Logger.Info("invitation claimed", "remote", by)
-		g.config.Record(audit.Record{Function: tenancy.FunctionPeerJoin.Name(), KeyID: p.KeyID(), Outcome: audit.OK, Object: by, Rows: -1})
+		g.config.Record(audit.Record{Function: tenancy.PermissionPeerJoin.Name(), KeyID: p.KeyID(), Outcome: audit.OK, Object: by, Rows: -1})
 	}
 	if err := g.config.Node.Invite(invitation); err != nil {
 		return "", apierror.New(apierror.Conflict, "The invitation was not accepted: %s", err)

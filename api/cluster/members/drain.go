@@ -66,7 +66,7 @@ func (g *Group) steer(ctx context.Context, p tenancy.Principal, what operation.O
 
 // DrainOf returns the state of a member's drain, by id or unique name. Any node answers. Errors are *apierror.Error.
 func (g *Group) DrainOf(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
-	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterRead); err != nil && g.config.Gate.Allow(p, tenancy.FunctionClusterWrite) != nil {
+	if err := g.config.Gate.Allow(p, tenancy.PermissionClusterRead); err != nil && g.config.Gate.Allow(p, tenancy.PermissionClusterWrite) != nil {
 		return Drain{}, err
 	}
 	if g.removed() { // a removed node no longer gets any news

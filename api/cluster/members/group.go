@@ -16,7 +16,7 @@ import (
 
 // Config holds what a group depends on. All fields are required.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	Leader  *leader.Leader
 	Gate    *admission.Gate
@@ -51,19 +51,19 @@ type Group struct {
 func New(c Config) *Group {
 	g := &Group{config: c}
 	g.SetSharedSettings(c.Settings)
-	c.Node.HandleCall(methodWork, tenancy.FunctionPeerDrain, g.serveWork)
-	c.Node.HandleCall(methodCertificate, tenancy.FunctionPeerStatus, g.serveCertificate)
-	c.Node.HandleCall(methodSettings, tenancy.FunctionPeerStatus, g.serveSettings)
+	c.Node.HandleCall(methodWork, tenancy.PermissionPeerDrain, g.serveWork)
+	c.Node.HandleCall(methodCertificate, tenancy.PermissionPeerStatus, g.serveCertificate)
+	c.Node.HandleCall(methodSettings, tenancy.PermissionPeerStatus, g.serveSettings)
 	return g
 }
 
 // Register adds the group's operations to the table. Call it once, before the node serves.
 func (g *Group) Register(t *operation.Table) {
-	g.transfer = operation.Add(t, "cluster.transfer", tenancy.FunctionClusterWrite, g.transferLeadership)
-	g.drain = operation.Add(t, "cluster.drain", tenancy.FunctionClusterWrite, g.drainMember)
-	g.undrain = operation.Add(t, "cluster.undrain", tenancy.FunctionClusterWrite, g.undrainMember)
-	g.remove = operation.Add(t, "cluster.remove", tenancy.FunctionClusterWrite, g.removeMember)
-	g.upgrade = operation.Add(t, "cluster.upgrade", tenancy.FunctionClusterWrite, g.raiseLevel)
+	g.transfer = operation.Add(t, "cluster.transfer", tenancy.PermissionClusterWrite, g.transferLeadership)
+	g.drain = operation.Add(t, "cluster.drain", tenancy.PermissionClusterWrite, g.drainMember)
+	g.undrain = operation.Add(t, "cluster.undrain", tenancy.PermissionClusterWrite, g.undrainMember)
+	g.remove = operation.Add(t, "cluster.remove", tenancy.PermissionClusterWrite, g.removeMember)
+	g.upgrade = operation.Add(t, "cluster.upgrade", tenancy.PermissionClusterWrite, g.raiseLevel)
 }
 
 // Requests returns the number of requests in progress on this node.

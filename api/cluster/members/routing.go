@@ -11,7 +11,7 @@ import (
 
 // BoltAddresses returns the addresses of the live nodes that are not draining, and that of the leader by itself. Both may be empty.
 // While the leader has no address, as during its stop, all nodes stand in for it: they forward writes.
-func BoltAddresses(ctx context.Context, self *raft.Node, machine *fsm.Machine) (all, leader []string) {
+func BoltAddresses(ctx context.Context, self *raft.Node, machine *fsm.StateMachine) (all, leader []string) {
 	leads, known := self.Leader()
 	withdrawn := false
 	for _, node := range self.Live(ctx) {

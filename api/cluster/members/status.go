@@ -13,7 +13,7 @@ import (
 
 // ClusterStatus returns the state of the cluster as this node sees it. Any node answers.
 func (g *Group) ClusterStatus(ctx context.Context, p tenancy.Principal) (survey.Status, error) {
-	if err := g.config.Gate.Allow(p, tenancy.FunctionClusterRead); err != nil {
+	if err := g.config.Gate.Allow(p, tenancy.PermissionClusterRead); err != nil {
 		return survey.Status{}, err
 	}
 	return g.config.Node.Status(ctx), nil
@@ -81,7 +81,7 @@ type Readiness struct {
 // readyStaleness is the maximum age of a ready node's state (R5).
 const readyStaleness = 3 * time.Second
 
-// Ready reports whether this node should get traffic: it knows a leader or leads with open lanes, its state is at most 3 s
+// Ready reports whether this node should get traffic: it knows a leader or leads with open write queues, its state is at most 3 s
 // old, it is not being drained, and its cluster has been raised.
 func (g *Group) Ready() Readiness {
 	r := Readiness{AppliedIndex: g.config.Machine.Applied(), Leader: g.config.Leader.Term() != 0}

@@ -43,17 +43,17 @@ func (w Work) idle() bool {
 
 // servedWhileDraining lists the functions that a node still serves while it is drained, or waits for the raise: to look at it
 // and to steer the cluster.
-var servedWhileDraining = map[tenancy.Function]bool{
-	tenancy.FunctionClusterRead: true, tenancy.FunctionClusterWrite: true,
-	tenancy.FunctionHealthRead: true, tenancy.FunctionMetricsRead: true, tenancy.FunctionQueryAdmin: true,
+var servedWhileDraining = map[tenancy.Permission]bool{
+	tenancy.PermissionClusterRead: true, tenancy.PermissionClusterWrite: true,
+	tenancy.PermissionHealthRead: true, tenancy.PermissionMetricsRead: true, tenancy.PermissionQueryAdmin: true,
 }
 
 // Steers reports whether a node still serves a function while it is drained.
-func Steers(f tenancy.Function) bool { return servedWhileDraining[f] }
+func Steers(f tenancy.Permission) bool { return servedWhileDraining[f] }
 
 // Enter counts a client's request as in progress until leave is called. A node that is being drained refuses it with
 // DRAINING; another node may accept it. Until the cluster has been raised, the error is NOT_READY. Errors are *apierror.Error.
-func (g *Group) Enter(f tenancy.Function) (leave func(), err error) {
+func (g *Group) Enter(f tenancy.Permission) (leave func(), err error) {
 	if Steers(f) {
 		return func() {}, nil
 	}
@@ -74,13 +74,13 @@ func (g *Group) Draining() bool { return Draining(g.config.Node, g.config.Machin
 func (g *Group) removed() bool { return removed(g.config.Node, g.config.Machine) }
 
 // Draining reports whether a node is being drained, or was removed.
-func Draining(node *raft.Node, machine *fsm.Machine) bool {
+func Draining(node *raft.Node, machine *fsm.StateMachine) bool {
 	return machine.DrainingMember(node.Self().ID) || removed(node, machine)
 }
 
 // removed reports whether a node was removed, by its own machine or according to another member: the node may never get the
 // log entry.
-func removed(node *raft.Node, machine *fsm.Machine) bool {
+func removed(node *raft.Node, machine *fsm.StateMachine) bool {
 	select {
 	case <-node.Removed():
 		return true

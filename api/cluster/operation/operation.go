@@ -29,7 +29,7 @@ type Config struct {
 	Begin func() (end func())
 	// Steers reports whether a function steers the cluster. Its operations run even if the machine is behind, and a drain
 	// does not wait for them.
-	Steers func(f tenancy.Function) bool
+	Steers func(f tenancy.Permission) bool
 }
 
 // Table holds the operations of a node. It must be complete before the node leads.
@@ -41,7 +41,7 @@ type Table struct {
 // row is an operation as the leader runs it.
 type row struct {
 	name     string
-	function tenancy.Function
+	function tenancy.Permission
 	run      func(ctx context.Context, p tenancy.Principal, in []byte) (Result, error)
 }
 
@@ -82,7 +82,7 @@ func (r *Result) Extension() any { return &r.audit }
 // NewTable returns an empty table and registers the call for it.
 func NewTable(c Config) *Table {
 	t := &Table{config: c, rows: map[string]row{}}
-	c.Node.HandleCall(Method, tenancy.FunctionPeerForward, t.serve)
+	c.Node.HandleCall(Method, tenancy.PermissionPeerForward, t.serve)
 	return t
 }
 
@@ -93,7 +93,7 @@ type Operation[In, Out any] struct {
 }
 
 // Add adds an operation to the table. run runs on the leader and returns the log index of its effect.
-func Add[In, Out any](t *Table, name string, f tenancy.Function, run func(ctx context.Context, p tenancy.Principal, in In) (Out, uint64, error)) Operation[In, Out] {
+func Add[In, Out any](t *Table, name string, f tenancy.Permission, run func(ctx context.Context, p tenancy.Principal, in In) (Out, uint64, error)) Operation[In, Out] {
 	t.rows[name] = row{name: name, function: f, run: func(ctx context.Context, p tenancy.Principal, body []byte) (Result, error) {
 		var in In
 		if err := peer.Unmarshal(body, &in); err != nil {
@@ -145,7 +145,7 @@ func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, ou
 		return r.run(ctx, p, body)
 	}, func(node string, _ uint64) (Result, error) {
 		ctx := ctx
-		if r.function != tenancy.FunctionDatabaseWrite { // a client cancels a copy by hanging up
+		if r.function != tenancy.PermissionDatabaseWrite { // a client cancels a copy by hanging up
 			var release func()
 			ctx, release = outlasting(ctx)
 			defer release()

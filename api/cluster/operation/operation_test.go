@@ -11,7 +11,7 @@ import (
 // TestOperation_RefusesWhatItCannotDecode: a malformed request or result is never taken for an empty one.
 func TestOperation_RefusesWhatItCannotDecode(t *testing.T) {
 	table := &Table{rows: map[string]row{}}
-	Add(table, "test", tenancy.FunctionClusterWrite, func(context.Context, tenancy.Principal, string) (string, uint64, error) {
+	Add(table, "test", tenancy.PermissionClusterWrite, func(context.Context, tenancy.Principal, string) (string, uint64, error) {
 		t.Error("the operation ran with a malformed request")
 		return "", 0, nil
 	})

@@ -20,7 +20,7 @@ func properties(pairs ...any) *value.Map {
 // small returns a graph in which Ann KNOWS Bob.
 func small(t *testing.T) *graph.Graph {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	ann, err := d.CreateNode([]string{"Person", "Admin"}, properties("name", value.String("Ann"), "age", value.Int(42)))
 	if err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func TestAppendRow_ADeletedRelationshipNamesNoNode(t *testing.T) {
 }
 
 func BenchmarkAppendRow(b *testing.B) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	id, err := d.CreateNode([]string{"Person"}, properties("name", value.String("Ann"), "age", value.Int(42)))
 	if err != nil {
 		b.Fatal(err)

@@ -44,7 +44,7 @@ func newMetrics() *metrics {
 			seconds:  newHistogram("nexus_rpc_request_seconds", "Time from the arrival of an RPC request to the end of its response, by function."),
 		},
 	}
-	for _, f := range []tenancy.Function{tenancy.FunctionCypherRead, tenancy.FunctionCypherWrite} { // dashboards show them before the first query
+	for _, f := range []tenancy.Permission{tenancy.PermissionCypherRead, tenancy.PermissionCypherWrite} { // dashboards show them before the first query
 		m.bolt.seconds.WithLabelValues(f.Name())
 		m.rpc.seconds.WithLabelValues(f.Name())
 	}

@@ -26,7 +26,7 @@ const (
 // AuditLog is the node's audit log, with its rules of what is recorded.
 type AuditLog interface {
 	// Audited returns an error while a use of the permission could not be recorded.
-	Audited(tenancy.Function) error
+	Audited(tenancy.Permission) error
 	// Record may block until the log has space.
 	Record(audit.Record)
 }

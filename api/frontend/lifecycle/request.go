@@ -25,9 +25,9 @@ type Request struct {
 	Parent TraceParent
 	// Principal is zero without a valid key.
 	Principal tenancy.Principal
-	// Permission is what the request needs; zero if it names no route or verb that needs one. tenancy.FunctionByPlan stands
+	// Permission is what the request needs; zero if it names no route or verb that needs one. tenancy.PermissionByPlan stands
 	// until OnPlan replaces it.
-	Permission tenancy.Function
+	Permission tenancy.Permission
 	// KeyID and TenantID are recorded if the principal has none: the key that a credential names, and the tenant that an
 	// operator's request is about.
 	KeyID, TenantID string
@@ -71,7 +71,7 @@ func (r *Request) CollectChanges(ctx context.Context) context.Context {
 }
 
 // OnPlan sets the permission that the request's query plan needs.
-func (r *Request) OnPlan(permission tenancy.Function) { r.Permission = permission }
+func (r *Request) OnPlan(permission tenancy.Permission) { r.Permission = permission }
 
 // SetDatabase sets Database from a name as the caller gave it.
 func (r *Request) SetDatabase(name string) { r.Database = r.Principal.Binding().Resolve(name) }
@@ -94,10 +94,10 @@ func (r *Request) Admit(ctx context.Context) (leave func(), err error) {
 func (r *Request) Enter() (leave func(), err error) {
 	p := r.pipeline
 	switch {
-	case r.Permission != tenancy.FunctionByPlan:
+	case r.Permission != tenancy.PermissionByPlan:
 		err = p.gate.Allow(r.Principal, r.Permission)
 	case r.Principal.Tenant().IsZero(): // an operator has no tenant, and so no queries
-		err = p.gate.Allow(r.Principal, tenancy.FunctionCypherRead)
+		err = p.gate.Allow(r.Principal, tenancy.PermissionCypherRead)
 	}
 	if err != nil {
 		return nil, err

@@ -43,7 +43,7 @@ func (r *Request) EndSpan() {
 		phase.Note(r.Trace(context.Background()), phase.Admission, r.Started, r.admitted)
 	}
 	operation, database := cmp.Or(r.Operation, r.name()), ""
-	if operation == tenancy.FunctionByPlan.Name() { // its query has not been parsed
+	if operation == tenancy.PermissionByPlan.Name() { // its query has not been parsed
 		operation = "cypher"
 	}
 	if tenancy.CheckDatabaseName(r.Database) == nil { // any other text of a client could spoil the export of its whole batch

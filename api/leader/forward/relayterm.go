@@ -9,7 +9,7 @@ import (
 
 // WhileTermLasts returns the context for a call to the leader of a term. It ends ResponseGrace after this node has applied a later
 // term, since a leader that hangs closes no connection, unless abandon then returns false. The caller must call release.
-func WhileTermLasts(ctx context.Context, machine *fsm.Machine, term uint64, abandon func() bool) (_ context.Context, release func()) {
+func WhileTermLasts(ctx context.Context, machine *fsm.StateMachine, term uint64, abandon func() bool) (_ context.Context, release func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	timer := time.AfterFunc(ResponseGrace/4, func() { // most responses arrive sooner, and need no goroutine
 		for ended := false; ; ended = machine.AppliedTerm() > term {

@@ -15,7 +15,7 @@ const (
 
 func (s *Statistics) localSwitch(on bool) func(context.Context, statisticsRequest) (bool, error) {
 	return func(ctx context.Context, request statisticsRequest) (bool, error) {
-		p, err := s.authorize(ctx, request, tenancy.FunctionAuditRead)
+		p, err := s.authorize(ctx, request, tenancy.PermissionAuditRead)
 		return err == nil && s.SetCollecting(p.Tenant(), request.Database, on), err
 	}
 }
@@ -23,10 +23,10 @@ func (s *Statistics) localSwitch(on bool) func(context.Context, statisticsReques
 // Switch starts or stops the collection of a database's statistics on all nodes but those in missing, and reports whether that
 // changed any. Asking for a collection that is running needs no permission.
 func (s *Statistics) Switch(ctx context.Context, p tenancy.Principal, database tenancy.DatabaseID, on bool) (changed bool, missing []string, err error) {
-	if on && s.Collecting(p.Tenant(), database) && s.gate.Check(p, tenancy.FunctionAuditRead) != nil {
+	if on && s.Collecting(p.Tenant(), database) && s.gate.Check(p, tenancy.PermissionAuditRead) != nil {
 		return false, nil, nil
 	}
-	if err := s.gate.Allow(p, tenancy.FunctionAuditRead); err != nil {
+	if err := s.gate.Allow(p, tenancy.PermissionAuditRead); err != nil {
 		return false, nil, err
 	}
 	method := methodStop

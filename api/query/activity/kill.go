@@ -33,7 +33,7 @@ var (
 
 // Kill cancels a query on any node. The query stops at its next checkpoint. Errors are *apierror.Error.
 func (m *Monitor) Kill(ctx context.Context, p tenancy.Principal, id string) error {
-	if err := m.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
+	if err := m.gate.Allow(p, tenancy.PermissionQueryAdmin); err != nil {
 		return err
 	}
 	return m.kill(ctx, id, byOperator)
@@ -77,7 +77,7 @@ func (m *Monitor) kill(ctx context.Context, id string, by killReason) error {
 
 // registerKill registers the peer method that cancels a local query for the given reason.
 func (m *Monitor) registerKill(by killReason) {
-	m.node.HandleCall(by.method, tenancy.FunctionPeerQuery, func(_ context.Context, _ string, request []byte) ([]byte, error) {
+	m.node.HandleCall(by.method, tenancy.PermissionPeerQuery, func(_ context.Context, _ string, request []byte) ([]byte, error) {
 		var number uint64
 		if err := peer.Unmarshal(request, &number); err != nil {
 			return nil, peer.Refuse(peer.CodeRefused, "malformed request to kill a query: %v", err)

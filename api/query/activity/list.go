@@ -61,7 +61,7 @@ func (l *queryList) all() []RunningQuery {
 // List lists the queries in progress on all nodes, by node and age. missing names the nodes that did not reply.
 // Errors are *apierror.Error.
 func (m *Monitor) List(ctx context.Context, p tenancy.Principal) (list []RunningQuery, missing []string, err error) {
-	if err := m.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
+	if err := m.gate.Allow(p, tenancy.PermissionQueryAdmin); err != nil {
 		return nil, nil, err
 	}
 	answers, missing := members.Everyone(ctx, m.node, methodQueries, nil, func(context.Context) (queryList, error) { return m.listLocal(), nil })

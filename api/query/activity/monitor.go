@@ -19,7 +19,7 @@ import (
 
 // Config holds the dependencies of a Monitor. All fields are required.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	Gate    *admission.Gate
 	Running *running.Table
@@ -32,7 +32,7 @@ type Config struct {
 
 // Monitor lists and terminates queries and transactions across the cluster. It is safe for concurrent use.
 type Monitor struct {
-	machine        *fsm.Machine
+	machine        *fsm.StateMachine
 	node           *raft.Node
 	gate           *admission.Gate
 	running        *running.Table
@@ -49,8 +49,8 @@ func New(c Config) *Monitor {
 		fingerprintKey: fingerprintKey(c.Secret),
 	}
 	m.statistics = newStatistics(c, m.fingerprintKey)
-	c.Node.HandleCall(methodQueries, tenancy.FunctionPeerQuery, m.serveQueries)
-	c.Node.HandleCall(methodTransactions, tenancy.FunctionPeerQuery, m.serveTransactions)
+	c.Node.HandleCall(methodQueries, tenancy.PermissionPeerQuery, m.serveQueries)
+	c.Node.HandleCall(methodTransactions, tenancy.PermissionPeerQuery, m.serveTransactions)
 	m.registerKill(byOperator)
 	m.registerKill(byOwnKey)
 	return m
@@ -84,7 +84,7 @@ func (m *Monitor) Recheck(q running.Spec) error {
 	if q.DatabaseName != "" && !registry.Has(q.Tenant, q.Database) && !registry.Restored(q.Tenant, q.DatabaseName) {
 		return fsm.ErrDatabaseUnknown
 	}
-	if q.KeyID == "" && q.Function == tenancy.FunctionAnyKey { // a load with running.Owner.EndsWithTenant
+	if q.KeyID == "" && q.Function == tenancy.PermissionAnyKey { // a load with running.Owner.EndsWithTenant
 		if account, exists := registry.Account(q.Tenant); exists && account.Status == tenancy.StatusSuspended {
 			return tenancy.ErrTenantSuspended
 		}

@@ -34,7 +34,7 @@ func byCost(a, b *rankedShape) int {
 }
 
 func (s *Statistics) localRanking(ctx context.Context, request statisticsRequest) ([]*rankedShape, error) {
-	if _, err := s.authorize(ctx, request, tenancy.FunctionQueryAdmin); err != nil {
+	if _, err := s.authorize(ctx, request, tenancy.PermissionQueryAdmin); err != nil {
 		return nil, err
 	}
 	sums, lives := map[cypher.Shape]*rankedShape{}, live(s.machine.Registry())
@@ -61,7 +61,7 @@ func (r *rankedShape) add(other *rankedShape) {
 
 // Rank returns the shapes of all tenants that have taken the most processor time. It loads no tenant. Errors are *apierror.Error.
 func (s *Statistics) Rank(ctx context.Context, p tenancy.Principal, limit int) (types.TopQueries, error) {
-	if err := s.gate.Allow(p, tenancy.FunctionQueryAdmin); err != nil {
+	if err := s.gate.Allow(p, tenancy.PermissionQueryAdmin); err != nil {
 		return types.TopQueries{}, err
 	}
 	if limit = cmp.Or(limit, defaultRanked); limit < 1 || limit > maxRanked {

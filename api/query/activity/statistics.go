@@ -32,7 +32,7 @@ const sweepEvery = time.Minute
 // Statistics counts the queries of this node, and gathers the figures of all nodes. It is safe for concurrent use.
 type Statistics struct {
 	*StatisticsTable
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	node    *raft.Node
 	gate    *admission.Gate
 	key     []byte
@@ -44,10 +44,10 @@ type Statistics struct {
 
 func newStatistics(c Config, key []byte) *Statistics {
 	s := &Statistics{StatisticsTable: newStatisticsTable(), machine: c.Machine, node: c.Node, gate: c.Gate, key: key}
-	c.Node.HandleCall(methodShapes, tenancy.FunctionPeerQuery, serving(s.localShapes))
-	c.Node.HandleCall(methodCollect, tenancy.FunctionPeerQuery, serving(s.localSwitch(true)))
-	c.Node.HandleCall(methodStop, tenancy.FunctionPeerQuery, serving(s.localSwitch(false)))
-	c.Node.HandleCall(methodRanking, tenancy.FunctionPeerQuery, serving(s.localRanking))
+	c.Node.HandleCall(methodShapes, tenancy.PermissionPeerQuery, serving(s.localShapes))
+	c.Node.HandleCall(methodCollect, tenancy.PermissionPeerQuery, serving(s.localSwitch(true)))
+	c.Node.HandleCall(methodStop, tenancy.PermissionPeerQuery, serving(s.localSwitch(false)))
+	c.Node.HandleCall(methodRanking, tenancy.PermissionPeerQuery, serving(s.localRanking))
 	return s
 }
 
@@ -85,7 +85,7 @@ type statisticsRequest struct {
 	Clear       bool
 }
 
-func (s *Statistics) authorize(ctx context.Context, request statisticsRequest, permission tenancy.Function) (tenancy.Principal, error) {
+func (s *Statistics) authorize(ctx context.Context, request statisticsRequest, permission tenancy.Permission) (tenancy.Principal, error) {
 	p, err := s.gate.Forwarded(ctx, request.KeyID, request.AuthVersion)
 	if err != nil {
 		return p, err
@@ -125,7 +125,7 @@ type shapeRow struct {
 }
 
 func (s *Statistics) localShapes(ctx context.Context, request statisticsRequest) (rows []shapeRow, err error) {
-	p, err := s.authorize(ctx, request, tenancy.FunctionAuditRead)
+	p, err := s.authorize(ctx, request, tenancy.PermissionAuditRead)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +143,7 @@ func (s *Statistics) localShapes(ctx context.Context, request statisticsRequest)
 
 // askAll has all nodes read or clear the statistics of one of the principal's databases.
 func (s *Statistics) askAll(ctx context.Context, p tenancy.Principal, database tenancy.DatabaseID, clear bool) ([][]shapeRow, []string, error) {
-	if err := s.gate.Allow(p, tenancy.FunctionAuditRead); err != nil {
+	if err := s.gate.Allow(p, tenancy.PermissionAuditRead); err != nil {
 		return nil, nil, err
 	}
 	return gather(ctx, s.node, methodShapes, statisticsRequest{p.KeyID(), p.AuthVersion(), database, clear}, s.localShapes)

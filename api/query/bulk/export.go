@@ -25,13 +25,13 @@ func (x *Transfers) Export(ctx context.Context, t Transfer, what export.Export, 
 
 func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, out io.Writer) (uint64, error) {
 	p := t.Principal
-	_, database, err := x.findDatabase(ctx, t, tenancy.FunctionDataExport)
+	_, database, err := x.findDatabase(ctx, t, tenancy.PermissionDataExport)
 	if err != nil {
 		return 0, err
 	}
 	ctx, q, err := x.running.Begin(ctx, running.Spec{
 		Tenant: p.Tenant(), Database: database.Number, DatabaseName: database.Name, KeyID: p.KeyID(), AuthVersion: p.AuthVersion(),
-		Function: tenancy.FunctionDataExport, Fingerprint: func() string { return x.activity.Fingerprint(p.Tenant(), what.Name) },
+		Function: tenancy.PermissionDataExport, Fingerprint: func() string { return x.activity.Fingerprint(p.Tenant(), what.Name) },
 	})
 	if err != nil {
 		return 0, err

@@ -28,7 +28,7 @@ func (x *Transfers) CheckImport(ctx context.Context, t Transfer, growth tenancy.
 
 // ImportTarget is CheckImport, and also returns what identifies the database after a move or a recovery.
 func (x *Transfers) ImportTarget(ctx context.Context, t Transfer, growth tenancy.Usage) (types.ImportTarget, error) {
-	registry, database, err := x.findDatabase(ctx, t, tenancy.FunctionDataImport)
+	registry, database, err := x.findDatabase(ctx, t, tenancy.PermissionDataImport)
 	if err == nil {
 		err = x.checkQuota(registry, t.Principal.Tenant(), database, growth)
 	}
@@ -76,7 +76,7 @@ func (x *Transfers) checkQuota(registry *fsm.Registry, tenant tenancy.ID, databa
 
 // ImportStep writes a step that the client has built, and charges it as one write. Errors are *refusal.Error.
 func (x *Transfers) ImportStep(ctx context.Context, t Transfer, s step.Step) (step.Receipt, error) {
-	if err := x.gate.Allow(t.Principal, tenancy.FunctionDataImport); err != nil {
+	if err := x.gate.Allow(t.Principal, tenancy.PermissionDataImport); err != nil {
 		return step.Receipt{}, err
 	}
 	if err := x.gate.Charge(ctx, t.Principal, true, t.Charge); err != nil {
@@ -92,7 +92,7 @@ func (x *Transfers) ImportStep(ctx context.Context, t Transfer, s step.Step) (st
 // sendStep submits a step as a write, and returns its receipt.
 func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (receipt step.Receipt, err error) {
 	ctx, r, err := x.preparer.Prepare(ctx, statement.Input{Request: statement.Request{
-		Principal: t.Principal, Function: tenancy.FunctionDataImport, Parameters: StepParameters(s, t), Database: t.Database,
+		Principal: t.Principal, Function: tenancy.PermissionDataImport, Parameters: StepParameters(s, t), Database: t.Database,
 		IdempotencyKey: t.IdempotencyKey, ArrivedMs: leader.NowMs(),
 	}})
 	if err != nil {
@@ -123,7 +123,7 @@ func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (rece
 
 // importProgress reports whether the first step of a multi-step import, and whether its last step, was written under an
 // idempotency key.
-func importProgress(machine *fsm.Machine, p tenancy.Principal, key string) (begun, ended bool) {
+func importProgress(machine *fsm.StateMachine, p tenancy.Principal, key string) (begun, ended bool) {
 	_, begun = machine.PartRecord(p.Tenant(), &command.IdempotencyKey{Key: key})
 	_, ended = machine.IdempotencyRecord(p.Tenant(), key)
 	return begun, ended

@@ -33,7 +33,7 @@ func stepRecordOf(notifications []cypher.Notification) (s stepRecord, err error)
 // checkResumable refuses an import if the database lacks something that its recorded steps have left there. It is called when the
 // first step has been replayed, so before a new one is written.
 func (x *Transfers) checkResumable(ctx context.Context, t Transfer, r *statement.Run) error {
-	if _, _, err := x.findDatabase(ctx, t, tenancy.FunctionDataImport); err != nil { // catches up with the leader
+	if _, _, err := x.findDatabase(ctx, t, tenancy.PermissionDataImport); err != nil { // catches up with the leader
 		return err
 	}
 	place := r.Place()

@@ -56,21 +56,21 @@ func IdempotencyKey(r *statement.Run, origin uint32) *command.IdempotencyKey {
 
 // StepWriter applies import steps on the leader. It is safe for concurrent use.
 type StepWriter struct {
-	machine  *fsm.Machine
-	lanes    *writequeue.Lanes
-	preparer *statement.Preparer
+	machine     *fsm.StateMachine
+	writeQueues *writequeue.Set
+	preparer    *statement.Preparer
 }
 
-// NewStepWriter returns a writer that applies steps in the given lanes.
-func NewStepWriter(machine *fsm.Machine, lanes *writequeue.Lanes, preparer *statement.Preparer) *StepWriter {
-	return &StepWriter{machine: machine, lanes: lanes, preparer: preparer}
+// NewStepWriter returns a writer that applies steps in the given write queues.
+func NewStepWriter(machine *fsm.StateMachine, writeQueues *writequeue.Set, preparer *statement.Preparer) *StepWriter {
+	return &StepWriter{machine: machine, writeQueues: writeQueues, preparer: preparer}
 }
 
-// Write applies the step that r carries, in this node's lane for term. At read committed it waits for locks as waiter. The
+// Write applies the step that r carries, in this node's write queue for term. At read committed it waits for locks as waiter. The
 // result's only notification is the stepRecord.
 func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.RequestID, term uint64, waiter lock.Waiter) (writequeue.Result, error) {
 	s, sent := stepOf(r), 0
-	in := step.Lane{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
+	in := step.WriteQueue{Pace: func() error { return r.Running.Pace(0, 0) }, PartsSent: func() int { return sent }}
 	var ids footprinter
 	in.Created = ids.create
 	in.Run = func(text string, parameters *value.Map) (cypher.Stats, error) {
@@ -97,7 +97,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.Req
 			return cypher.Summary{}, errImportRestored
 		}
 		in.Draft = draft
-		ids = footprinter{} // the lane may run a job again
+		ids = footprinter{} // the write queue may run a job again
 		receipt, err := step.Apply(s, in)
 		if err != nil {
 			return cypher.Summary{}, err
@@ -114,7 +114,7 @@ func (w *StepWriter) Write(ctx context.Context, r *statement.Run, id command.Req
 		text, err := json.Marshal(written)
 		return cypher.Summary{Notifications: []cypher.Notification{{Code: "RECEIPT", Description: string(text)}}}, err
 	}
-	result, err := w.lanes.Run(ctx, term, r.Place(), job)
+	result, err := w.writeQueues.Run(ctx, term, r.Place(), job)
 	if errors.Is(err, writequeue.ErrReplaced) {
 		err = errImportRestored
 	}

@@ -26,7 +26,7 @@ type Transfer struct {
 
 // Config holds the dependencies of Transfers. All fields are required.
 type Config struct {
-	Machine   *fsm.Machine
+	Machine   *fsm.StateMachine
 	Gate      *admission.Gate
 	Running   *running.Table
 	Activity  *activity.Monitor
@@ -40,7 +40,7 @@ type Config struct {
 
 // Transfers runs imports and exports. It is safe for concurrent use.
 type Transfers struct {
-	machine   *fsm.Machine
+	machine   *fsm.StateMachine
 	gate      *admission.Gate
 	running   *running.Table
 	activity  *activity.Monitor
@@ -62,7 +62,7 @@ func New(c Config) *Transfers {
 const catchUpTimeout = 30 * time.Second
 
 // findDatabase authorizes a transfer, and looks up its database with the consistency of a strong read.
-func (x *Transfers) findDatabase(ctx context.Context, t Transfer, function tenancy.Function) (*fsm.Registry, fsm.Database, error) {
+func (x *Transfers) findDatabase(ctx context.Context, t Transfer, function tenancy.Permission) (*fsm.Registry, fsm.Database, error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	registry, err := x.gate.Registry(ctx, t.Principal, function)

@@ -5,7 +5,7 @@
 //	Change      one of them, in Neo4j's form (change.go)
 //	Reader      the two routes, which may wait (reader.go, listing.go, wait.go)
 //
-// Lanes write the events (graph/capture.go), and Apply trims them (fsm/streams.go).
+// Write queues write the events (graph/capture.go), and Apply trims them (fsm/streams.go).
 //
 // Invariants:
 //   - Each record must be at the very cursor to which those before it have led. So a reader gets every later event once, or an error.

@@ -24,7 +24,7 @@ const positionBytes = 8 + 8 + 8 + 4
 func (r *Reader) List(ctx context.Context, p tenancy.Principal, after string, wait Wait) (types.ChangedDatabases, error) {
 	machine := r.config.Machine
 	answer := types.ChangedDatabases{Databases: []types.ChangedDatabase{}, Next: after}
-	err := r.follow(ctx, p, tenancy.FunctionTenantRead, wait, nil, func(*fsm.Registry) (bool, error) {
+	err := r.follow(ctx, p, tenancy.PermissionTenantRead, wait, nil, func(*fsm.Registry) (bool, error) {
 		history := sha256.Sum256(fmt.Append(nil, machine.ClusterID(), " ", machine.Epoch(), " ", machine.History().FirstEpoch))
 		mark, known := parsePosition(answer.Next, history[:8])
 		if mark.Index > machine.Applied() { // all data directories were put back from a copy, which begins no new history

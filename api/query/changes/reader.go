@@ -33,7 +33,7 @@ const (
 
 // Config holds what a Reader depends on. All fields are required.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Gate    *admission.Gate
 	// Recent learns of the waiting requests, so that their tenants' data expires as promptly as that of others in use.
 	Recent *running.Recent
@@ -76,13 +76,13 @@ func (r *Reader) Read(ctx context.Context, request Request) (types.ChangePage, e
 func (r *Reader) read(ctx context.Context, request *Request) (none types.ChangePage, err error) {
 	p, gate := request.Principal, r.config.Gate
 	page := &page{Request: request, machine: r.config.Machine, budget: loadBudget{load: request.Load}}
-	request.Load.Describe(tenancy.FunctionDataExport.Name(), p.Binding().Resolve(request.Database))
+	request.Load.Describe(tenancy.PermissionDataExport.Name(), p.Binding().Resolve(request.Database))
 	page.Next, page.Events = request.After, []types.Change{}
 	page.selectors, err = ParseSelectors(request.Selectors, &page.budget)
 	if request.Load.Yield(); err != nil {
 		return none, err
 	}
-	err = r.follow(ctx, p, tenancy.FunctionDataExport, request.Wait, request.Load, page.fill)
+	err = r.follow(ctx, p, tenancy.PermissionDataExport, request.Wait, request.Load, page.fill)
 	if err == nil && len(page.Events) > 0 {
 		err = gate.Charge(ctx, p, false, request.Charge)
 	}
@@ -97,7 +97,7 @@ func (r *Reader) read(ctx context.Context, request *Request) (none types.ChangeP
 type page struct {
 	*Request
 	types.ChangePage
-	machine        *fsm.Machine
+	machine        *fsm.StateMachine
 	selectors      Selectors
 	bytes, scanned int
 	budget         loadBudget

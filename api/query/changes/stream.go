@@ -17,13 +17,13 @@ const recordCopies = 2
 
 // Stream is the change stream of a database, up to one of its applied versions.
 type Stream struct {
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	place   fsm.Place
 	capture graph.Capture
 }
 
-// Open returns the stream of a version with a position. The store lacks the last events of a version that is still in a lane.
-func Open(machine *fsm.Machine, at fsm.Place, capture graph.Capture) (Stream, error) {
+// Open returns the stream of a version with a position. The store lacks the last events of a version that is still in a write queue.
+func Open(machine *fsm.StateMachine, at fsm.Place, capture graph.Capture) (Stream, error) {
 	applied, err := machine.Meta(at.Tenant, at.Database)
 	switch now := applied.Capture; {
 	case err != nil:

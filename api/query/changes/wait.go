@@ -23,7 +23,7 @@ const noteEvery = 30 * time.Second
 
 // follow calls look with the registry of a strong read, and again after each change, until look is done or the wait is over. The wait
 // also ends when the principal's tenant or this node is about to leave, and fails when load is stopped or evicted. load may be nil.
-func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenancy.Function, wait Wait, load *running.Load, look func(*fsm.Registry) (done bool, err error)) error {
+func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenancy.Permission, wait Wait, load *running.Load, look func(*fsm.Registry) (done bool, err error)) error {
 	machine, gate := r.config.Machine, r.config.Gate
 	next, stop := machine.Feed().Watch(p.Tenant())
 	defer stop()

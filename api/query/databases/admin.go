@@ -20,12 +20,12 @@ import (
 
 // Config holds what an Admin depends on. All fields are required.
 type Config struct {
-	Machine *fsm.Machine
-	Node    *raft.Node
-	Leader  *leader.Leader
-	Gate    *admission.Gate
-	Lanes   *writequeue.Lanes
-	Running *running.Table
+	Machine     *fsm.StateMachine
+	Node        *raft.Node
+	Leader      *leader.Leader
+	Gate        *admission.Gate
+	WriteQueues *writequeue.Set
+	Running     *running.Table
 }
 
 // Admin serves the commands on any node. It is safe for concurrent use.
@@ -45,10 +45,10 @@ func New(c Config) *Admin { return &Admin{config: c, running: newCopySlots()} }
 
 // Register adds the operations to a table.
 func (a *Admin) Register(t *operation.Table) {
-	a.change = operation.Add(t, "database.change", tenancy.FunctionDatabaseWrite, a.changeOnLeader)
-	a.capturing = operation.Add(t, "database.create_capturing", tenancy.FunctionDatabaseWrite, a.createCapturing)
-	a.copy = operation.Add(t, "database.copy", tenancy.FunctionDatabaseWrite, a.copyOnLeader)
-	a.awaited = operation.Add(t, "database.copy_awaited", tenancy.FunctionDatabaseWrite, a.renewOnLeader)
+	a.change = operation.Add(t, "database.change", tenancy.PermissionDatabaseWrite, a.changeOnLeader)
+	a.capturing = operation.Add(t, "database.create_capturing", tenancy.PermissionDatabaseWrite, a.createCapturing)
+	a.copy = operation.Add(t, "database.copy", tenancy.PermissionDatabaseWrite, a.copyOnLeader)
+	a.awaited = operation.Add(t, "database.copy_awaited", tenancy.PermissionDatabaseWrite, a.renewOnLeader)
 }
 
 // Command creates, copies or drops a database.
@@ -88,7 +88,7 @@ type Outcome struct {
 
 // ID returns what identifies a database to its tenant. A replacement has another one. So has each database of a restored cluster, or of
 // a tenant that was created again from a file, since both give out the ids of the lost databases and nodes again.
-func ID(machine *fsm.Machine, at fsm.Place) string {
+func ID(machine *fsm.StateMachine, at fsm.Place) string {
 	origin := machine.Registry().Origin(at)
 	if machine.Features().CheckDatabaseIDs() != nil {
 		return fmt.Sprint(origin)
@@ -216,21 +216,21 @@ func (a *Admin) recordNothing(ctx context.Context, p tenancy.Principal, c *Comma
 }
 
 // Permissions returns what a copy needs. A replacement can empty the default database.
-func Permissions(replace bool) []tenancy.Function {
+func Permissions(replace bool) []tenancy.Permission {
 	if replace {
-		return []tenancy.Function{tenancy.FunctionDatabaseWrite, tenancy.FunctionDataExport, tenancy.FunctionCypherWrite, tenancy.FunctionSchemaWrite}
+		return []tenancy.Permission{tenancy.PermissionDatabaseWrite, tenancy.PermissionDataExport, tenancy.PermissionCypherWrite, tenancy.PermissionSchemaWrite}
 	}
-	return []tenancy.Function{tenancy.FunctionDatabaseWrite, tenancy.FunctionDataExport}
+	return []tenancy.Permission{tenancy.PermissionDatabaseWrite, tenancy.PermissionDataExport}
 }
 
 func (a *Admin) authorize(p tenancy.Principal, c *Command) error {
 	if c.CopyOf == "" {
-		return a.config.Gate.Check(p, tenancy.FunctionDatabaseWrite)
+		return a.config.Gate.Check(p, tenancy.PermissionDatabaseWrite)
 	}
 	return a.allow(p, Permissions(c.Replace))
 }
 
-func (a *Admin) allow(p tenancy.Principal, needed []tenancy.Function) error {
+func (a *Admin) allow(p tenancy.Principal, needed []tenancy.Permission) error {
 	for _, function := range needed {
 		if err := a.config.Gate.Check(p, function); err != nil {
 			return err

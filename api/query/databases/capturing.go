@@ -20,7 +20,7 @@ func (a *Admin) createCapturing(ctx context.Context, p tenancy.Principal, c capt
 	if err := p.Binding().CheckDatabase(c.Name); err != nil {
 		return Outcome{}, 0, err
 	}
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: a.config.Leader.Term()}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: a.config.Leader.Term()}, graph.DraftLimits{})
 	err := graph.SetCaptureMode(draft, c.Mode)
 	if err == nil {
 		err = graph.CaptureChanges(draft, func() (none graph.EventOrigin, maxBytes uint64) { return }) // it has no events

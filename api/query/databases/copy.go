@@ -51,7 +51,7 @@ func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order cop
 	}
 	if order.Origin != c.Node.Self().ID { // so that every node lists it
 		listed, query, err := c.Running.Begin(ctx, running.Spec{
-			Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: tenancy.FunctionDatabaseWrite,
+			Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: tenancy.PermissionDatabaseWrite,
 			Text: order.Text, Forwarded: true, Fingerprint: func() string { return "" },
 		})
 		if err != nil {
@@ -67,7 +67,7 @@ func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order cop
 	}
 	defer release()
 	if order.Replaces != nil {
-		defer c.Lanes.Replacing(fsm.Place{Tenant: p.Tenant(), Database: *order.Replaces})()
+		defer c.WriteQueues.Replacing(fsm.Place{Tenant: p.Tenant(), Database: *order.Replaces})()
 		if !leader.Sleep(ctx, closeTime) { // only now, when every node lists it
 			return Outcome{}, 0, context.Cause(ctx)
 		}
@@ -195,27 +195,27 @@ func (c *copying) discard(ctx context.Context) {
 
 // fill writes all pieces, and returns the version of the target that has the source's digest. It waits for the target's indexes, so that
 // the first queries after the swap do not have to.
-func (c *copying) fill(ctx context.Context) (graph.Stamp, error) {
+func (c *copying) fill(ctx context.Context) (graph.VersionID, error) {
 	pieces := graph.NewCopy(c.source, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: writequeue.MaxCommandBytes})
 	for more := true; more; {
 		err := c.lease.check(false)
 		if err != nil {
-			return graph.Stamp{}, err
+			return graph.VersionID{}, err
 		}
 		if more, err = c.writePiece(ctx, pieces); err != nil {
-			return graph.Stamp{}, err
+			return graph.VersionID{}, err
 		}
 	}
 	if err := c.copyPause(ctx); err != nil {
-		return graph.Stamp{}, err
+		return graph.VersionID{}, err
 	}
 	made, err := c.Machine.Writable(ctx, c.target.Tenant, c.target.Database, graph.NeedAll)
 	if err != nil {
-		return graph.Stamp{}, err
+		return graph.VersionID{}, err
 	}
 	defer made.Release()
 	if has, want := made.Graph.Meta().Digest, c.source.Meta().Digest; has != want {
-		return graph.Stamp{}, fmt.Errorf("the copy has the digest %s instead of %s", has, want)
+		return graph.VersionID{}, fmt.Errorf("the copy has the digest %s instead of %s", has, want)
 	}
 	return made.Graph.Stamp(), nil
 }
@@ -229,12 +229,12 @@ func (c *copying) copyPause(ctx context.Context) error {
 	job := &writequeue.Job{Request: leader.NewRequestID(), Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 		return cypher.Summary{}, graph.SetExpiryPause(draft, expiry.Pause)
 	}}
-	_, err := c.Lanes.Run(ctx, c.term, c.target, job)
+	_, err := c.WriteQueues.Run(ctx, c.term, c.target, job)
 	return err
 }
 
 // writePiece writes the next piece, and reports whether there was one. Only this copy writes to the target, so the version on which
-// it makes the piece is the one that the lane has.
+// it makes the piece is the one that the write queue has.
 func (c *copying) writePiece(ctx context.Context, pieces *graph.Copy) (bool, error) {
 	target, err := c.Machine.Writable(ctx, c.target.Tenant, c.target.Database, graph.NeedConstraints)
 	if err != nil {
@@ -255,7 +255,7 @@ func (c *copying) writePiece(ctx context.Context, pieces *graph.Copy) (bool, err
 	job := &writequeue.Job{Request: leader.NewRequestID(), Owner: owner, Draft: func(_ *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 		return cypher.Summary{}, draft.ReplayCopy(changes)
 	}}
-	if _, err := c.Lanes.Run(ctx, c.term, c.target, job); err != nil || changes.Count < pieceOperations/2 && len(changes.Ops) < pieceBytes/2 {
+	if _, err := c.WriteQueues.Run(ctx, c.term, c.target, job); err != nil || changes.Count < pieceOperations/2 && len(changes.Ops) < pieceBytes/2 {
 		return true, err
 	}
 	select {

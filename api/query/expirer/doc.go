@@ -1,14 +1,14 @@
 // Package expirer deletes, on the leader, the data whose expiry rules say that it is due (docs/EXPIRY.md).
 //
 // Every node knows from the meta records when each database is due (fsm.Expiries), so a database with nothing due is never looked at.
-// One that is due gets a run: batches in its lane, until nothing is due.
+// One that is due gets a run: batches in its write queue, until nothing is due.
 //
 // The danger is to delete what a client has just renewed, or what a pause or a wrong clock should have spared. So a batch decides
-// everything inside the lane, on the version that it changes.
+// everything inside the write queue, on the version that it changes.
 //
 // Invariants:
 //   - A batch goes by the earlier of settled time and the agreed time, and reads the cluster's pause after that time.
-//   - At most maxWorking batches have a turn, and one of each tenant. A batch loses its turn when it waits for its lane or a lock, so
+//   - At most maxWorking batches have a turn, and one of each tenant. A batch loses its turn when it waits for its write queue or a lock, so
 //     that no tenant delays another's expiry. It gives up a lock after maxLockWait.
 //   - A batch takes time slices and is listed like a query, but is not billed.
 //   - The cold database of an idle tenant is loaded at most once in idleEvery (cold.go). No run counts as a use of its tenant.

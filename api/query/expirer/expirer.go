@@ -25,11 +25,11 @@ const (
 
 // Config holds what an Expirer depends on. All fields are required.
 type Config struct {
-	Machine *fsm.Machine
-	Node    *raft.Node
-	Leader  *leader.Leader
-	Gate    *admission.Gate
-	Lanes   *writequeue.Lanes
+	Machine     *fsm.StateMachine
+	Node        *raft.Node
+	Leader      *leader.Leader
+	Gate        *admission.Gate
+	WriteQueues *writequeue.Set
 	// InUse returns the numbers of the tenants that any member has served in the last minute.
 	InUse func(context.Context) map[uint64]bool
 	// Record appends to the audit log.

@@ -10,18 +10,18 @@ import (
 )
 
 // NowMs returns the Unix time by which data expires. Node.NowMs would not do: it keeps a believed jump after the clocks are corrected.
-func NowMs(machine *fsm.Machine, node *raft.Node) int64 {
+func NowMs(machine *fsm.StateMachine, node *raft.Node) int64 {
 	return min(machine.Time().SettledMs, node.Clocks().NowMs)
 }
 
 // lag returns how far the time by which data expires is behind the clocks.
-func lag(machine *fsm.Machine, node *raft.Node) time.Duration {
+func lag(machine *fsm.StateMachine, node *raft.Node) time.Duration {
 	return time.Duration(node.Clocks().NowMs-NowMs(machine, node)) * time.Millisecond
 }
 
 // Hold says why the cluster deletes nothing for a tenant now, or later than the clocks say; otherwise "". paused says that only an
 // operator ends that.
-func Hold(machine *fsm.Machine, node *raft.Node, tenant tenancy.ID) (reason string, paused bool) {
+func Hold(machine *fsm.StateMachine, node *raft.Node, tenant tenancy.ID) (reason string, paused bool) {
 	if cause := machine.Expiries().ClusterPause(); cause != fsm.ClusterRuns {
 		return fmt.Sprintf("Expiry is paused in the whole cluster, because %s: an operator ends that with nexus cluster expiry resume", cause), true
 	}
@@ -34,7 +34,7 @@ func Hold(machine *fsm.Machine, node *raft.Node, tenant tenancy.ID) (reason stri
 	return "", false
 }
 
-func isMoving(machine *fsm.Machine, tenant tenancy.ID) bool {
+func isMoving(machine *fsm.StateMachine, tenant tenancy.ID) bool {
 	residence, _ := machine.Registry().Residence(tenant)
 	return residence.Phase == tenancy.PhaseLeaving || residence.Phase == tenancy.PhaseFenced
 }
@@ -54,7 +54,7 @@ type Figures struct {
 func (e *Expirer) Figures() Figures { return Measure(e.config.Machine, e.config.Node) }
 
 // Measure returns the figures as a node has applied them. It loads nothing.
-func Measure(machine *fsm.Machine, node *raft.Node) Figures {
+func Measure(machine *fsm.StateMachine, node *raft.Node) Figures {
 	x, nowMs := machine.Expiries(), NowMs(machine, node)
 	f := Figures{Databases: x.Count(), Paused: x.Paused(), Cluster: x.ClusterPause()}
 	if due := x.Due(nowMs); len(due) > 0 {

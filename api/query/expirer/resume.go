@@ -12,12 +12,12 @@ import (
 
 // Register adds the operation of Resume to a table.
 func (e *Expirer) Register(t *operation.Table) {
-	e.resume = operation.Add(t, "cluster.resume_expiry", tenancy.FunctionClusterWrite, e.resumeOnLeader)
+	e.resume = operation.Add(t, "cluster.resume_expiry", tenancy.PermissionClusterWrite, e.resumeOnLeader)
 }
 
 // Resume ends the cluster's pause of expiry. Pauses of single databases stay. Errors are *refusal.Error.
 func (e *Expirer) Resume(ctx context.Context, p tenancy.Principal) (none types.ExpiryResumption, err error) {
-	if _, err := e.config.Gate.Registry(ctx, p, tenancy.FunctionClusterWrite); err != nil {
+	if _, err := e.config.Gate.Registry(ctx, p, tenancy.PermissionClusterWrite); err != nil {
 		return none, err
 	}
 	wasPaused, err := e.resume.Do(ctx, p, struct{}{})

@@ -21,8 +21,8 @@ const (
 	batchEntities = 500
 	// pauseFactor is the pause after a batch that leaves more, as a multiple of its time. It keeps other tenants' latency low.
 	pauseFactor, maxPause = 4, time.Second
-	// A turn ends if its batch has not begun after maxLaneWait, since other writes occupy its lane, or has not ended after maxBatchTime.
-	maxLaneWait, maxBatchTime = 10 * time.Millisecond, time.Second
+	// A turn ends if its batch has not begun after maxWriteQueueWait, since other writes occupy its write queue, or has not ended after maxBatchTime.
+	maxWriteQueueWait, maxBatchTime = 10 * time.Millisecond, time.Second
 	// maxLockWait bounds a batch's wait in the queue of a lock.
 	maxLockWait = 3 * time.Second
 	// maxSkipped bounds the locked entities that a run passes over.
@@ -88,7 +88,7 @@ func (l *leading) run(ctx context.Context, at fsm.Place) {
 	}
 }
 
-// deleteBatch deletes some of what was due at the cutoff, and still is. took is its time without the wait for its lane.
+// deleteBatch deletes some of what was due at the cutoff, and still is. took is its time without the wait for its write queue.
 func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection, turn *turn) (graph.Expired, time.Duration, error) {
 	var deleted graph.Expired
 	var began time.Time
@@ -99,8 +99,8 @@ func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection, tu
 	w := &waiter{turn: turn, giveUp: cancel}
 	if s.waits && machine.Registry().ReadCommitted(at.Tenant) {
 		w.patience = maxLockWait
-	} else if s.waits { // less than the lane's own wait, after which the batch would overtake a renewal
-		w.patience = min(maxLockWait, l.config.Lanes.LockSettings().Wait*3/5)
+	} else if s.waits { // less than the write queue's own wait, after which the batch would overtake a renewal
+		w.patience = min(maxLockWait, l.config.WriteQueues.LockSettings().Wait*3/5)
 	}
 	job := &writequeue.Job{Request: leader.NewRequestID(), Background: true, Waiter: w}
 	database, _ := machine.Registry().DatabaseAt(at)
@@ -115,7 +115,7 @@ func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection, tu
 		}
 		return none, err
 	}
-	if _, err := l.config.Lanes.Run(ctx, l.term, at, job); err != nil {
+	if _, err := l.config.WriteQueues.Run(ctx, l.term, at, job); err != nil {
 		return graph.Expired{}, 0, errors.Join(err, context.Cause(ctx))
 	}
 	l.Deleted.Add(deleted.Nodes + deleted.Relationships)

@@ -33,7 +33,7 @@ type turn struct {
 	timer *time.Timer
 }
 
-// take waits for a turn, which lasts for maxLaneWait. It returns nil if ctx ends first.
+// take waits for a turn, which lasts for maxWriteQueueWait. It returns nil if ctx ends first.
 func (s *turns) take(ctx context.Context, id tenancy.ID) *turn {
 	own := s.count(id, 1)
 	if !acquire(ctx, own.first) {
@@ -52,7 +52,7 @@ func (s *turns) take(ctx context.Context, id tenancy.ID) *turn {
 		<-s.working
 		leave()
 	})
-	return &turn{end: end, timer: time.AfterFunc(maxLaneWait, end)}
+	return &turn{end: end, timer: time.AfterFunc(maxWriteQueueWait, end)}
 }
 
 func (s *turns) count(id tenancy.ID, more int) *tenantTurns {

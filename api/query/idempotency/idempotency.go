@@ -77,20 +77,20 @@ func Hash(parts ...[]byte) [32]byte {
 
 // Records claims keys on any node. It is safe for concurrent use.
 type Records struct {
-	machine   *fsm.Machine
+	machine   *fsm.StateMachine
 	leader    *leader.Leader
 	explainer *apierror.Explainer
 	propose   operation.Operation[step, earlier]
 }
 
 // New returns Records, which need Register before they are used.
-func New(machine *fsm.Machine, l *leader.Leader, explainer *apierror.Explainer) *Records {
+func New(machine *fsm.StateMachine, l *leader.Leader, explainer *apierror.Explainer) *Records {
 	return &Records{machine: machine, leader: l, explainer: explainer}
 }
 
 // Register adds the operation to a table. Callers have checked the permission of their request.
 func (r *Records) Register(t *operation.Table) {
-	r.propose = operation.Add(t, "request.record", tenancy.FunctionAnyKey, r.proposeOnLeader)
+	r.propose = operation.Add(t, "request.record", tenancy.PermissionAnyKey, r.proposeOnLeader)
 }
 
 // step is a command.RecordRequest on its way to the leader.

@@ -9,6 +9,6 @@
 //	Source   the cypher.Files through which a running statement opens them
 //
 // Invariants: only the origin fetches a URL, under its own settings and the permissions of the statement's key. A URL is staged
-// at most once per statement, so that a repeated execution reads the same bytes. A lane never waits for a file. Files.staging
+// at most once per statement, so that a repeated execution reads the same bytes. A write queue never waits for a file. Files.staging
 // is locked before Files.mu.
 package loadcsv

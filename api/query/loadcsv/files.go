@@ -124,7 +124,7 @@ func (f *Files) stage(ctx context.Context, url string) stagedFile {
 		if !f.isOrigin() {
 			return f.pull(ctx, url, w)
 		}
-		if err := f.store.gate.Allow(f.principal, tenancy.FunctionDataImport); err != nil {
+		if err := f.store.gate.Allow(f.principal, tenancy.PermissionDataImport); err != nil {
 			return err
 		}
 		if scheme, _, _ := strings.Cut(url, ":"); f.hasLocal && !strings.EqualFold(scheme, "file") {

@@ -11,14 +11,14 @@ import (
 // Source implements cypher.Files for one execution of a statement.
 type Source struct {
 	Files *Files
-	// InLane is set if the statement's writes run in a lane. A lane must not block on a file, so opening an unstaged file during
+	// InWriteQueue is set if the statement's writes run in a write queue. A write queue must not block on a file, so opening an unstaged file during
 	// a write fails with *UnstagedError.
-	InLane bool
+	InWriteQueue bool
 	// Pause stops the statement's clock until resume is called. If it is nil, waiting counts against the time limit.
 	Pause func() (resume func())
 }
 
-// UnstagedError aborts a write in a lane that needs a file which is not staged yet. The caller stages it and retries.
+// UnstagedError aborts a write in a write queue that needs a file which is not staged yet. The caller stages it and retries.
 type UnstagedError struct{ URL string }
 
 // Error implements error.
@@ -27,7 +27,7 @@ func (*UnstagedError) Error() string { return "a file of LOAD CSV is not staged"
 // Open implements cypher.Files.
 func (s Source) Open(ctx context.Context, url string, writing bool) (io.Reader, error) {
 	file, found := s.Files.lookup(url)
-	if !found && writing && s.InLane {
+	if !found && writing && s.InWriteQueue {
 		return nil, &UnstagedError{url}
 	}
 	if !found {

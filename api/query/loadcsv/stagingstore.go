@@ -22,7 +22,7 @@ import (
 //	Staging.Fetch   reads a URL: from the tenant's directory (directory.go), or from a listed host (download.go, hosts.go)
 //	StagedSet           the copies of one statement, unpacked, in a file without a name
 //
-// A query reads only copies. So it never waits for a network while it holds a lane or a processor, and sees the same bytes
+// A query reads only copies. So it never waits for a network while it holds a write queue or a processor, and sees the same bytes
 // when it runs again.
 //
 // Invariants: without settings nothing is read. A file URL never leaves its tenant's directory. Every request, also after a

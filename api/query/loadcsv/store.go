@@ -37,7 +37,7 @@ func NewStore(c Config) (*Store, error) {
 	if s.staging, err = NewStaging(c.Settings, s.checkDisk); err != nil {
 		return nil, err
 	}
-	c.Node.HandleStream(methodFile, tenancy.FunctionPeerForward, s.serveFile)
+	c.Node.HandleStream(methodFile, tenancy.PermissionPeerForward, s.serveFile)
 	return s, nil
 }
 

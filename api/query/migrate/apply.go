@@ -84,7 +84,7 @@ type call struct {
 func (x *Runner) Apply(ctx context.Context, list List) (types.MigrationReport, error) {
 	c := &call{Runner: x, List: list, writes: map[*migration.Statement]bool{}, inBatches: map[*migration.Statement]*batched{}, report: types.MigrationReport{Applied: []string{}}}
 	statement.NoteDatabase(&statement.Request{Principal: list.Principal, Target: list.Target}, list.Database)
-	list.Load.Describe(tenancy.FunctionSchemaWrite.Name(), list.Principal.Binding().Resolve(list.Database))
+	list.Load.Describe(tenancy.PermissionSchemaWrite.Name(), list.Principal.Binding().Resolve(list.Database))
 	err := c.apply(ctx)
 	if err == nil {
 		return c.report, nil
@@ -105,7 +105,7 @@ func (c *call) apply(ctx context.Context) error {
 	if err := c.read(); err != nil {
 		return err
 	}
-	at, err := c.find(ctx, c.Principal, tenancy.FunctionSchemaWrite, c.Database)
+	at, err := c.find(ctx, c.Principal, tenancy.PermissionSchemaWrite, c.Database)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func isLost(err error) bool {
 var errReplaced = apierror.New(apierror.Conflict, "The database was restored, or dropped and created again, during the migrations")
 
 func (c *call) readAgain(ctx context.Context, at fsm.Place) (*migration.Record, error) {
-	if now, err := c.find(ctx, c.Principal, tenancy.FunctionSchemaWrite, c.Database); err != nil {
+	if now, err := c.find(ctx, c.Principal, tenancy.PermissionSchemaWrite, c.Database); err != nil {
 		return nil, err
 	} else if now != at {
 		return nil, errReplaced
@@ -241,7 +241,7 @@ func (c *call) write(ctx context.Context, work *migration.Work) (err error) {
 	}
 	if c.warn(summary); err == nil && !hasStep {
 		in := c.input(migration.DeleteMarkers, nil)
-		in.Function, in.Migration = tenancy.FunctionSchemaWrite, &work.Step
+		in.Function, in.Migration = tenancy.PermissionSchemaWrite, &work.Step
 		_, err = c.config.Query(ctx, in, &rows{call: c})
 	}
 	if err == nil && work.Statement != nil && c.Unordered {

@@ -118,10 +118,10 @@ func (c *call) checkStatement(s *migration.Statement) (writes bool, err error) {
 }
 
 // procedurePermissions has the procedures that ask for a further permission when they run.
-var procedurePermissions = map[string]tenancy.Function{
-	cypher.SetCaptureProcedure: tenancy.FunctionDatabaseWrite,
-	"db.cdc.current":           tenancy.FunctionDataExport,
-	"db.cdc.earliest":          tenancy.FunctionDataExport,
-	"db.cdc.query":             tenancy.FunctionDataExport,
-	"db.expiry.resume":         tenancy.FunctionCypherWrite,
+var procedurePermissions = map[string]tenancy.Permission{
+	cypher.SetCaptureProcedure: tenancy.PermissionDatabaseWrite,
+	"db.cdc.current":           tenancy.PermissionDataExport,
+	"db.cdc.earliest":          tenancy.PermissionDataExport,
+	"db.cdc.query":             tenancy.PermissionDataExport,
+	"db.expiry.resume":         tenancy.PermissionCypherWrite,
 }

@@ -14,7 +14,7 @@ import (
 
 // Config holds what a Runner depends on. All fields are required.
 type Config struct {
-	Machine  *fsm.Machine
+	Machine  *fsm.StateMachine
 	Gate     *admission.Gate
 	Preparer *statement.Preparer
 	// Query runs a statement.
@@ -32,7 +32,7 @@ func New(c Config) *Runner { return &Runner{c} }
 
 // Record returns the record of one of the principal's databases, as a strong read sees it, and whether that database is empty. It loads nothing.
 func (x *Runner) Record(ctx context.Context, p tenancy.Principal, database string, load *running.Load) (r *migration.Record, empty bool, err error) {
-	at, err := x.find(ctx, p, tenancy.FunctionSchemaRead, database)
+	at, err := x.find(ctx, p, tenancy.PermissionSchemaRead, database)
 	if err == nil {
 		r, empty, err = x.stored(at, load)
 	}
@@ -44,7 +44,7 @@ func (x *Runner) Record(ctx context.Context, p tenancy.Principal, database strin
 
 // RecordOfTenant is Record for an operator.
 func (x *Runner) RecordOfTenant(ctx context.Context, p tenancy.Principal, tenant, database string) (r *migration.Record, empty bool, err error) {
-	registry, err := x.config.Gate.Registry(ctx, p, tenancy.FunctionTenantRead)
+	registry, err := x.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
 	if err != nil {
 		return nil, false, err
 	}
@@ -63,7 +63,7 @@ func (x *Runner) RecordOfTenant(ctx context.Context, p tenancy.Principal, tenant
 }
 
 // find returns a database as a strong read sees it.
-func (x *Runner) find(ctx context.Context, p tenancy.Principal, function tenancy.Function, database string) (fsm.Place, error) {
+func (x *Runner) find(ctx context.Context, p tenancy.Principal, function tenancy.Permission, database string) (fsm.Place, error) {
 	registry, err := x.config.Gate.Registry(ctx, p, function)
 	if err != nil {
 		return fsm.Place{}, err

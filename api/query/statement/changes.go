@@ -27,7 +27,7 @@ func (r *Run) Origin() graph.EventOrigin {
 
 // CheckCaptureChange returns an error unless the principal may set the mode.
 func (s *serverInfo) CheckCaptureChange() error {
-	return s.preparer.gate.Allow(s.principal, tenancy.FunctionDatabaseWrite)
+	return s.preparer.gate.Allow(s.principal, tenancy.PermissionDatabaseWrite)
 }
 
 func (s *serverInfo) place() fsm.Place {
@@ -37,7 +37,7 @@ func (s *serverInfo) place() fsm.Place {
 // openStream returns the stream of the version that the query reads. A query that commits in batches reads many versions, and keeps
 // the stream of its first call: a later db.cdc.current would be past events that it has not seen.
 func (s *serverInfo) openStream(c *fn.Context) (changes.Stream, error) {
-	if err := s.preparer.gate.Allow(s.principal, tenancy.FunctionDataExport); err != nil {
+	if err := s.preparer.gate.Allow(s.principal, tenancy.PermissionDataExport); err != nil {
 		return changes.Stream{}, err
 	}
 	if s.system {

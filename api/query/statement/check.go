@@ -9,16 +9,16 @@ import (
 )
 
 // planPermissions maps the kind of a plan to the permission that it needs (LAW 5, ByPlan).
-var planPermissions = map[cypher.Kind]tenancy.Function{
-	cypher.KindRead:        tenancy.FunctionCypherRead,
-	cypher.KindWrite:       tenancy.FunctionCypherWrite,
-	cypher.KindSchemaRead:  tenancy.FunctionSchemaRead,
-	cypher.KindSchemaWrite: tenancy.FunctionSchemaWrite,
-	cypher.KindDatabase:    tenancy.FunctionDatabaseWrite,
+var planPermissions = map[cypher.Kind]tenancy.Permission{
+	cypher.KindRead:        tenancy.PermissionCypherRead,
+	cypher.KindWrite:       tenancy.PermissionCypherWrite,
+	cypher.KindSchemaRead:  tenancy.PermissionSchemaRead,
+	cypher.KindSchemaWrite: tenancy.PermissionSchemaWrite,
+	cypher.KindDatabase:    tenancy.PermissionDatabaseWrite,
 }
 
 // Permission returns the permission that a plan of the given kind needs.
-func Permission(kind cypher.Kind) tenancy.Function { return planPermissions[kind] }
+func Permission(kind cypher.Kind) tenancy.Permission { return planPermissions[kind] }
 
 // checkPlan checks the request's permission, and rejects a plan that writes if the request is read-only.
 func (pr *Preparer) checkPlan(request Request, query *cypher.Query) error {
@@ -36,16 +36,16 @@ func (pr *Preparer) checkPlan(request Request, query *cypher.Query) error {
 		return apierror.ReadOnly("Only read-only queries are allowed here, but this query would change the %s", changedBy[kind])
 	}
 	if kind == cypher.KindSchemaWrite && query.Writes() && !definesOwnSchema(request.Function) && pr.machine.Features().CheckRoles() == nil {
-		return pr.gate.Check(request.Principal, tenancy.FunctionSchemaWrite)
+		return pr.gate.Check(request.Principal, tenancy.PermissionSchemaWrite)
 	}
 	return nil
 }
 
 // definesOwnSchema reports whether the schema commands under a permission are written by Nexus and not by the caller: the indexes
 // of upsert_graph and of the memory, and the option that ALTER DATABASE sets.
-func definesOwnSchema(f tenancy.Function) bool {
+func definesOwnSchema(f tenancy.Permission) bool {
 	switch f {
-	case tenancy.FunctionMCPUpsertGraph, tenancy.FunctionMCPListScopes, tenancy.FunctionMCPLimitScopes, tenancy.FunctionDatabaseWrite:
+	case tenancy.PermissionMCPUpsertGraph, tenancy.PermissionMCPListScopes, tenancy.PermissionMCPLimitScopes, tenancy.PermissionDatabaseWrite:
 		return true
 	}
 	return f.Memory()
@@ -61,7 +61,7 @@ func (pr *Preparer) CheckAnyQuery(p tenancy.Principal) error {
 			return nil
 		}
 	}
-	return pr.gate.Check(p, tenancy.FunctionCypherRead)
+	return pr.gate.Check(p, tenancy.PermissionCypherRead)
 }
 
 // checkFormat rejects a row format of a later release.

@@ -24,14 +24,14 @@ const followerWait = 5 * time.Millisecond
 
 // ConsistencyResolver maps consistency levels and bookmarks to log indexes. It is safe for concurrent use.
 type ConsistencyResolver struct {
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	node    *raft.Node
 	leader  *leader.Leader
 	sealer  *bookmark.Sealer
 }
 
 // NewConsistencyResolver returns a resolver that seals bookmarks with sealer.
-func NewConsistencyResolver(machine *fsm.Machine, node *raft.Node, leader *leader.Leader, sealer *bookmark.Sealer) *ConsistencyResolver {
+func NewConsistencyResolver(machine *fsm.StateMachine, node *raft.Node, leader *leader.Leader, sealer *bookmark.Sealer) *ConsistencyResolver {
 	return &ConsistencyResolver{machine: machine, node: node, leader: leader, sealer: sealer}
 }
 

@@ -52,7 +52,7 @@ func (r *Run) StageFiles(ctx context.Context, inTransaction bool) error {
 	if ownClock && r.Query.InTransactions() {
 		r.extendTime(files.ExtraUnits())
 	}
-	r.Options.Files = loadcsv.Source{Files: files, InLane: !inTransaction}
+	r.Options.Files = loadcsv.Source{Files: files, InWriteQueue: !inTransaction}
 	return nil
 }
 

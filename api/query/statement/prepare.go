@@ -27,7 +27,7 @@ const planCacheBytes = 64 << 20
 
 // Config holds the dependencies of a Preparer. All fields are required.
 type Config struct {
-	Machine  *fsm.Machine
+	Machine  *fsm.StateMachine
 	Node     *raft.Node
 	Leader   *leader.Leader
 	Gate     *admission.Gate
@@ -39,7 +39,7 @@ type Config struct {
 
 // Preparer parses, authorizes and admits statements. It is safe for concurrent use.
 type Preparer struct {
-	machine  *fsm.Machine
+	machine  *fsm.StateMachine
 	node     *raft.Node
 	leader   *leader.Leader
 	gate     *admission.Gate

@@ -28,7 +28,7 @@ type Request struct {
 	Principal tenancy.Principal
 	// Function is the permission that the frontend requires, as for an MCP tool. If it is zero, the plan determines the
 	// permission (LAW 5).
-	Function tenancy.Function
+	Function tenancy.Permission
 	// ReadOnly rejects a plan that writes or changes the schema.
 	ReadOnly bool
 	Query    string
@@ -74,7 +74,7 @@ type Request struct {
 	Uploads loadcsv.Uploads
 
 	// OnPlan is called with the permission that the plan needs, before it is checked; may be nil.
-	OnPlan func(tenancy.Function)
+	OnPlan func(tenancy.Permission)
 	// Target receives the name of the database that the request turns out to ask for; may be nil.
 	Target *string
 
@@ -116,14 +116,14 @@ type Input struct {
 
 // IsImportStep reports whether the request carries a step of an import in its parameters, in place of a query.
 func (r *Request) IsImportStep() bool {
-	return r.Function == tenancy.FunctionDataImport && r.Query == ""
+	return r.Function == tenancy.PermissionDataImport && r.Query == ""
 }
 
 // expectsNeo4j reports whether the request came through one of Neo4j's protocols.
 func (r *Request) expectsNeo4j() bool { return r.Format != answer.JSON && r.Format != answer.RPC }
 
 // permission returns the permission that the request needs: the one that it names, or else that of its plan.
-func (r *Request) permission(kind cypher.Kind) tenancy.Function {
+func (r *Request) permission(kind cypher.Kind) tenancy.Permission {
 	if r.Function.IsZero() {
 		return planPermissions[kind]
 	}

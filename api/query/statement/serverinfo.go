@@ -31,7 +31,7 @@ type serverInfo struct {
 	stream    *changes.Stream
 	inBatches bool
 	// function is the permission that the frontend has required, if any.
-	function tenancy.Function
+	function tenancy.Permission
 	// metadata is the client's, unless replaced says that tx.setMetaData has set it. running lists it.
 	metadata *value.Map
 	replaced bool
@@ -48,12 +48,12 @@ var (
 
 // CheckSchemaAccess implements fn.SchemaGuard.
 func (s *serverInfo) CheckSchemaAccess() error {
-	return s.preparer.gate.Allow(s.principal, tenancy.FunctionSchemaRead)
+	return s.preparer.gate.Allow(s.principal, tenancy.PermissionSchemaRead)
 }
 
 // Permits implements fn.Deployment.
 func (s *serverInfo) Permits(permission string) bool {
-	function, known := tenancy.LookupFunction(permission)
+	function, known := tenancy.LookupPermission(permission)
 	return known && s.preparer.gate.Check(s.principal, function) == nil
 }
 

@@ -23,7 +23,7 @@ import (
 
 // client sends the steps of a transaction to the node where it lives, and decides what a lost response means for each kind.
 type client struct {
-	machine  *fsm.Machine
+	machine  *fsm.StateMachine
 	node     *raft.Node
 	outcomes *resolver
 }

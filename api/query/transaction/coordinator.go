@@ -35,12 +35,12 @@ type AutoCommitter interface {
 
 // Config holds the dependencies of a Coordinator. All fields are required.
 type Config struct {
-	Machine *fsm.Machine
-	Node    *raft.Node
-	Leader  *leader.Leader
-	Gate    *admission.Gate
-	Group   *members.Group
-	Lanes   *writequeue.Lanes
+	Machine     *fsm.StateMachine
+	Node        *raft.Node
+	Leader      *leader.Leader
+	Gate        *admission.Gate
+	Group       *members.Group
+	WriteQueues *writequeue.Set
 	// Txs holds the transactions of the term that this node leads, and Reads the held transactions that have only read.
 	Txs, Reads *tx.Table
 	// IDs seals and opens transaction ids.
@@ -86,7 +86,7 @@ func New(c Config) *Coordinator {
 	outcomes := &resolver{machine: c.Machine, leader: c.Leader, txs: c.Txs, consistency: c.Consistency}
 	own := newClaims()
 	local := &host{
-		machine: c.Machine, node: c.Node, leader: c.Leader, group: c.Group, lanes: c.Lanes, ids: c.IDs, preparer: c.Preparer,
+		machine: c.Machine, node: c.Node, leader: c.Leader, group: c.Group, writeQueues: c.WriteQueues, ids: c.IDs, preparer: c.Preparer,
 		consistency: c.Consistency, activity: c.Activity, outcomes: outcomes, txs: c.Txs, reads: c.Reads, views: c.Views,
 		orphans: &orphans{self: c.Node.Self().ID, own: own, leader: c.Leader, txs: c.Txs, holders: map[string]*holder{}},
 	}
@@ -94,8 +94,8 @@ func New(c Config) *Coordinator {
 		leader: c.Leader, gate: c.Gate, group: c.Group, ids: c.IDs, running: c.Running, files: c.Files, explainer: c.Explainer,
 		validator: checks, host: local, tracer: c.Tracer,
 	}
-	c.Node.HandleStream(MethodTx, tenancy.FunctionPeerForward, peers.serve)
-	c.Node.HandleCall(methodClaims, tenancy.FunctionPeerQuery, own.serve)
+	c.Node.HandleStream(MethodTx, tenancy.PermissionPeerForward, peers.serve)
+	c.Node.HandleCall(methodClaims, tenancy.PermissionPeerQuery, own.serve)
 	return &Coordinator{
 		node: c.Node, leader: c.Leader, gate: c.Gate, ids: c.IDs, preparer: c.Preparer, explainer: c.Explainer, autoCommit: c.AutoCommit,
 		validator: checks, host: local, client: &client{machine: c.Machine, node: c.Node, outcomes: outcomes}, outcomes: outcomes,

@@ -24,12 +24,12 @@ import (
 
 // host runs the steps of the transactions that live on this node.
 type host struct {
-	machine     *fsm.Machine
+	machine     *fsm.StateMachine
 	views       *views.Cache
 	node        *raft.Node
 	leader      *leader.Leader
 	group       *members.Group
-	lanes       *writequeue.Lanes
+	writeQueues *writequeue.Set
 	ids         *tx.Sealer
 	preparer    *statement.Preparer
 	consistency *statement.ConsistencyResolver
@@ -69,9 +69,9 @@ func (h *host) begin(ctx context.Context, term uint64, p tenancy.Principal, star
 		ID: id, Place: place, Database: database.Name, ReadOnly: start.ReadOnly, Idle: start.Idle,
 		Base: pinned.Graph, Index: max(index, pinned.Index), Release: pinned.Release, Now: start.at,
 		Reserve: func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error) {
-			return h.lanes.Reserve(ctx, term, place, kind, count)
+			return h.writeQueues.Reserve(ctx, term, place, kind, count)
 		},
-		GiveBack: func(unused [2]graph.Block) { h.lanes.ReleaseIDs(term, place, unused) },
+		GiveBack: func(unused [2]graph.Block) { h.writeQueues.ReleaseIDs(term, place, unused) },
 	}
 	spec.Newest = func(ctx context.Context) (*graph.Graph, uint64, error) {
 		newest, err := h.views.PinIndexed(ctx, p, database, graph.NeedConstraints)
@@ -106,9 +106,9 @@ func (h *host) isolate(spec *tx.Spec, term uint64, start txStart) {
 	spec.ReadCommitted = start.readCommitted || !start.held && h.machine.Registry().ReadCommitted(place.Tenant)
 	switch {
 	case spec.ReadCommitted:
-		spec.Locks = h.lanes.StrictLocks(term, place)
+		spec.Locks = h.writeQueues.StrictLocks(term, place)
 	case start.Locks || start.held:
-		spec.Locks = h.lanes.Locks(term, place)
+		spec.Locks = h.writeQueues.Locks(term, place)
 	}
 	if spec.ReadCommitted || start.Current || start.held {
 		spec.Confirm = func(ctx context.Context) error {

@@ -54,7 +54,7 @@ func (h *host) checkCommitter(p tenancy.Principal, transaction *tx.Transaction) 
 			return err
 		}
 	}
-	return check(tx.Writer{KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Permission: tenancy.FunctionAnyKey})
+	return check(tx.Writer{KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Permission: tenancy.PermissionAnyKey})
 }
 
 // commitHeld commits a held transaction and ends it whatever the result, because its client cannot repeat the commit.
@@ -78,7 +78,7 @@ func (h *host) commitHeld(ctx context.Context, p tenancy.Principal, transaction 
 }
 
 func (h *host) runCommit(ctx context.Context, transaction *tx.Transaction, job *writequeue.Job) (writequeue.Result, error) {
-	result, err := h.lanes.Run(ctx, transaction.ID().Term, transaction.Place(), job)
+	result, err := h.writeQueues.Run(ctx, transaction.ID().Term, transaction.Place(), job)
 	return result, writequeue.ExplainGone(h.machine, transaction.Place(), transaction.Database(), err)
 }
 

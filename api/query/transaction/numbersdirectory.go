@@ -72,7 +72,7 @@ func NewNumbers(c NumbersConfig) (*Numbers, error) {
 		return nil, err
 	}
 	d := &Numbers{leader: c.Leader, gate: c.Gate, txs: c.Txs, ids: ids, table: table{isOpen: c.Txs.IsOpen, entries: map[name]entry{}}}
-	c.Node.HandleCall(method, tenancy.FunctionPeerForward, d.serve)
+	c.Node.HandleCall(method, tenancy.PermissionPeerForward, d.serve)
 	return d, nil
 }
 

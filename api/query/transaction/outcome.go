@@ -20,7 +20,7 @@ const idempotencyWindowMs = int64(tx.MaxAge / time.Millisecond)
 // resolver determines the outcome of a transaction that is not open on this node. It relies on the idempotency record of the
 // commit, on watches of the state machine, and on the table's record of recently ended transactions.
 type resolver struct {
-	machine     *fsm.Machine
+	machine     *fsm.StateMachine
 	leader      *leader.Leader
 	txs         *tx.Table
 	consistency *statement.ConsistencyResolver
@@ -132,7 +132,7 @@ func (o *resolver) recordedCommit(ctx context.Context, p tenancy.Principal, id t
 	return o.commitResult(p, result), true, nil
 }
 
-// commitResult converts the lane's result of a commit for the client.
+// commitResult converts the write queue's result of a commit for the client.
 func (o *resolver) commitResult(p tenancy.Principal, result writequeue.Result) TxCommit {
 	return TxCommit{
 		Bookmark: o.consistency.Bookmark(p.Tenant(), result.Index),

@@ -14,7 +14,7 @@ import (
 
 // validator checks the permissions and arguments of transaction steps. The leader repeats the checks of the entry node.
 type validator struct {
-	machine     *fsm.Machine
+	machine     *fsm.StateMachine
 	gate        *admission.Gate
 	ids         *tx.Sealer
 	preparer    *statement.Preparer
@@ -22,7 +22,7 @@ type validator struct {
 }
 
 func (v *validator) checkBegin(p tenancy.Principal, spec *TxSpec) error {
-	if err := v.gate.Check(p, tenancy.FunctionTx); err != nil {
+	if err := v.gate.Check(p, tenancy.PermissionTx); err != nil {
 		return err
 	}
 	return v.checkSpec(p, spec)
@@ -79,7 +79,7 @@ func (v *validator) openID(p tenancy.Principal, text string) (tx.ID, error) {
 	if err == nil && id.Held {
 		return id, nil
 	}
-	if refused := v.gate.Check(p, tenancy.FunctionTx); refused != nil {
+	if refused := v.gate.Check(p, tenancy.PermissionTx); refused != nil {
 		return tx.ID{}, refused
 	}
 	return id, err

@@ -17,7 +17,7 @@ const maxUpdates = 16
 
 // Cache holds the views of a node. It is safe for concurrent use.
 type Cache struct {
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	running *running.Table
 	alive   context.Context
 	stop    context.CancelFunc
@@ -68,7 +68,7 @@ type entry struct {
 }
 
 // New returns an empty cache, whose views count towards the machine's memory budget. The caller must close it.
-func New(machine *fsm.Machine, queries *running.Table) *Cache {
+func New(machine *fsm.StateMachine, queries *running.Table) *Cache {
 	c := &Cache{machine: machine, running: queries, databases: map[fsm.Place]*database{}, beyondShare: map[*database]struct{}{}}
 	c.alive, c.stop = context.WithCancel(context.Background())
 	machine.Residency().Views().EvictBy(c.evictOne)

@@ -217,7 +217,7 @@ func (x *Exchange) admitNext(ctx context.Context) error {
 		done.Started = x.since
 	}
 	done.Audit()
-	x.since, x.Lifecycle.Permission, x.Lifecycle.Rows = time.Now(), tenancy.FunctionByPlan, -1
+	x.since, x.Lifecycle.Permission, x.Lifecycle.Rows = time.Now(), tenancy.PermissionByPlan, -1
 	if err := x.Service.Audited(x.Lifecycle.Permission); err != nil {
 		return err
 	}

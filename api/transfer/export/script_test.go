@@ -62,7 +62,7 @@ func TestScript_NamesAndStringsAreTheSameInNeo4jAndNexus(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}
-		draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		if _, err := cypher.Write(t.Context(), query, draft, cypher.Options{}, noRows{}); err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}

@@ -40,7 +40,7 @@ func TestWrite_ReservesTheTextOfAnItem(t *testing.T) {
 			return err
 		},
 	} {
-		d := graph.NewDraft(graph.Empty(), graph.Stamp{}, graph.DraftLimits{})
+		d := graph.NewDraft(graph.Empty(), graph.VersionID{}, graph.DraftLimits{})
 		if err := fill(d); err != nil {
 			t.Fatal(err)
 		}
@@ -57,7 +57,7 @@ func TestWrite_ReservesTheTextOfAnItem(t *testing.T) {
 }
 
 func TestWrite_StopsAmongTheNames(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{}, graph.DraftLimits{})
 	for i := range 200 {
 		if _, err := d.CreateNode([]string{strings.Repeat("a", 10_000+i)}, nil); err != nil {
 			t.Fatal(err)

@@ -20,8 +20,8 @@ const (
 	maxSchemaGap = 10_000
 )
 
-// Lane is where a step is written.
-type Lane struct {
+// WriteQueue is where a step is written.
+type WriteQueue struct {
 	Draft *graph.Draft
 	// Free has the lowest ids that nobody has or has reserved, by graph.EntityKind.
 	Free [2]uint64
@@ -37,19 +37,19 @@ type Lane struct {
 
 // writer is a step that is being written.
 type writer struct {
-	Lane
+	WriteQueue
 	skip    bool
 	nodes   []graph.NodeID
 	receipt Receipt
 }
 
 // Apply writes a step. If a record fails it, the error is a *apierror.Error whose Position.Line counts the records from 1.
-func Apply(s Step, lane Lane) (Receipt, error) {
+func Apply(s Step, writeQueue WriteQueue) (Receipt, error) {
 	d, err := newDecoder(s.Data)
 	if err != nil {
 		return Receipt{}, err
 	}
-	w := &writer{Lane: lane, skip: s.Skip, receipt: Receipt{FreeNode: lane.Free[graph.NodeEntity]}}
+	w := &writer{WriteQueue: writeQueue, skip: s.Skip, receipt: Receipt{FreeNode: writeQueue.Free[graph.NodeEntity]}}
 	var r record.Record
 	for i := 0; len(d.records) > 0; i++ {
 		ends := d.next(&r)

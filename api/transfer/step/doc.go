@@ -2,7 +2,7 @@
 // (docs/specs/import.md).
 //
 //	Builder   encodes records, where the file is read
-//	Apply     writes them on a draft, in the leader's lane
+//	Apply     writes them on a draft, in the leader's write queue
 //	Receipt   what came of it; it is kept with the write, so that a step that is sent again gets the same one
 //
 // Invariants: equal records give equal bytes. The ids of a step's nodes follow from its receipt. A step's bytes are not trusted.

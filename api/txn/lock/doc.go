@@ -10,10 +10,10 @@
 //	Owner.Try      takes all of them, or none
 //	 └ Owner.Wait  if it got none: the caller undoes the attempt, waits for the keys, and begins again
 //	Owner.Keep     the statement has succeeded, and its locks stay; Undo if it has failed
-//	Owner.Pin      the lane runs the write or the commit; Applied follows if it takes effect, and then Unpin
+//	Owner.Pin      the write queue runs the write or the commit; Applied follows if it takes effect, and then Unpin
 //	Owner.Release  the writes are given up, or there were none
 //
-// A transaction's locks are exclusive. Single statements share theirs, since the lane runs them one after another anyway, and so
+// A transaction's locks are exclusive. Single statements share theirs, since the write queue runs them one after another anyway, and so
 // does a commit with the locks that it adds. A variant of a subject (graph.LockKey) is shared by all who hold it, and excludes the
 // other variants. strict.go has the rules of read committed.
 //

@@ -10,14 +10,14 @@ import (
 
 const (
 	// MaxHeld bounds the locks of an owner that is not strict, and the keys of its attempts: further writes are not protected. A
-	// strict transaction has no such bound, but its memory. A strict write in the lane runs alone once it shares that many.
+	// strict transaction has no such bound, but its memory. A strict write in the write queue runs alone once it shares that many.
 	MaxHeld = 1 << 18
 	// heldBytes is the memory of a lock in its owner's list and in the table, and wantedBytes that of a key that is waited for.
 	heldBytes, wantedBytes = 48, 96
 )
 
 // Owner is a transaction or a single statement. Release and Status are safe for concurrent use; the other methods belong to the
-// running statement, or to the lane while that runs the owner's write.
+// running statement, or to the write queue while that runs the owner's write.
 type Owner struct {
 	table       *Table
 	transaction bool
@@ -163,7 +163,7 @@ func (o *Owner) Try() bool {
 	if free && (!o.released || o.pins > 0) {
 		t.take(o, o.wanted)
 	}
-	if !o.sharing { // its rows may go to a slow client. A write in the lane stays alone until it is applied
+	if !o.sharing { // its rows may go to a slow client. A write in the write queue stays alone until it is applied
 		waiting = t.admitOthers(o, waiting)
 	}
 	t.wake(waiting)

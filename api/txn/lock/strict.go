@@ -14,8 +14,8 @@ import (
 //
 //   - A write keeps its locks until it is applied or has failed, also if its client is gone (Pin).
 //   - An attempt is watched from before it chooses its version. So if Try succeeds, that version has all that earlier holders of the
-//     attempt's locks have committed. An attempt in the lane needs no watch: nothing else is applied while it runs.
-//   - A write that changes the relationships of a node shares the lock of that node while it is in the lane. A transaction takes
+//     attempt's locks have committed. An attempt in the write queue needs no watch: nothing else is applied while it runs.
+//   - A write that changes the relationships of a node shares the lock of that node while it is in the write queue. A transaction takes
 //     that share only for its commit (BeginCommit): if it did so in its statement, two that link to a node and then update it would
 //     deadlock.
 //   - A statement has at most MaxRuns attempts.
@@ -25,7 +25,7 @@ import (
 // and B's second attempt reads 2.
 //
 // The next attempt holds the keys of the last one, but may want others, which later statements can take first. After aloneAfter
-// such losses, it runs alone: Wait returns when no write is in the lane, and until its Try nobody else takes a lock or commits. Such
+// such losses, it runs alone: Wait returns when no write is in the write queue, and until its Try nobody else takes a lock or commits. Such
 // an attempt fails only at a lock that an open transaction holds. The first time, it waits for that with the table closed to owners
 // without locks, who would create and lock more of what it wants; later it waits without holding anybody back. If others wait when
 // the table opens, the next lone attempt pauses for them: their tickets may be later than the tickets of a whole queue of such attempts.
@@ -120,7 +120,7 @@ func (o *Owner) Applied() {
 	t.wake(t.dropAll(o, nil))
 }
 
-// NoteWrite is called for each write of the database, when it has run in the lane and again when it is applied. Its owner may be nil.
+// NoteWrite is called for each write of the database, when it has run in the write queue and again when it is applied. Its owner may be nil.
 // Writes that are not strict pass the locks of strict owners. The two meet around a change of the tenant's isolation.
 func (t *Table) NoteWrite(o *Owner) {
 	if o == nil || !o.strict {

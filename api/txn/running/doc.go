@@ -12,7 +12,7 @@
 //	Table.Watch     cancels queries whose tenant, database or API key has been removed or restricted (R20)
 //	Query.End       releases the slot, and bills the processor time
 //	Table.Load      does the same for all other work for a tenant, without a slot: a request's body, parameters and
-//	                response, a read of changes, a list of migrations, the rest of a write in its lane
+//	                response, a read of changes, a list of migrations, the rest of a write in its write queue
 //	Load.AwaitClient marks the waits for a slow client, which are not processor time
 //	Table.Retain    accounts for memory that outlives a request
 //

@@ -214,7 +214,7 @@ func (t *Table) recheckLoads(check func(Spec) error) {
 	}
 	t.mu.Unlock()
 	for entry, owner := range owners {
-		if err := check(Spec{Tenant: owner.Tenant, KeyID: owner.KeyID, AuthVersion: owner.AuthVersion, Function: tenancy.FunctionAnyKey}); err != nil {
+		if err := check(Spec{Tenant: owner.Tenant, KeyID: owner.KeyID, AuthVersion: owner.AuthVersion, Function: tenancy.PermissionAnyKey}); err != nil {
 			t.stopLoad(entry, err)
 		}
 	}

@@ -19,7 +19,7 @@ type Spec struct {
 	// query needs.
 	KeyID       string
 	AuthVersion uint64
-	Function    tenancy.Function
+	Function    tenancy.Permission
 	// DatabaseName and Fingerprint are shown in lists of queries and in the slow-query log. Fingerprint is computed
 	// lazily.
 	DatabaseName string
@@ -43,7 +43,7 @@ type State uint32
 // The states of a query.
 const (
 	// Waiting means that the query waits for a slot, for the leader, for this node to catch up with the log, for its
-	// write lane, or for locks.
+	// write write queue, or for locks.
 	Waiting State = iota
 	// Running means that the query is being evaluated on this node.
 	Running
@@ -210,7 +210,7 @@ type Info struct {
 	Number      uint64
 	Tenant      tenancy.ID
 	KeyID       string
-	Function    tenancy.Function
+	Function    tenancy.Permission
 	Job         string // of a Load, which has no Function
 	Database    string
 	Fingerprint string

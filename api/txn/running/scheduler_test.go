@@ -300,7 +300,7 @@ func TestTurns_WaitNoLongerThanTheContext(t *testing.T) {
 	})
 }
 
-// A write that its lane executes again may be answered, and so ended, during that execution.
+// A write that its write queue executes again may be answered, and so ended, during that execution.
 func TestTurns_EndMayComeDuringTheEvaluation(t *testing.T) {
 	table := NewTable(Config{Processors: 1})
 	var group sync.WaitGroup

@@ -211,7 +211,7 @@ func (t *Table) end(q *Query) {
 		t.config.Slow.record(q)
 	}
 	q.context.end()
-	if t.scheduler.busy.Load() { // q.Over would race with a lane that still evaluates a write whose client already has an answer
+	if t.scheduler.busy.Load() { // q.Over would race with a write queue that still evaluates a write whose client already has an answer
 		t.scheduler.release(&q.work, time.Now())
 	}
 	t.Bill(q.spec.Tenant, q.TakeTime())

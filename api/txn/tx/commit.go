@@ -12,7 +12,7 @@ import (
 // Up to these operations and bytes, a commit without events takes less time than scheduling it would.
 const smallCommit, smallCommitBytes = 64, 4 << 10
 
-// Commit freezes the transaction and returns the job for its lane, which gets the unused ids. The job may still run when
+// Commit freezes the transaction and returns the job for its write queue, which gets the unused ids. The job may still run when
 // nobody waits for it any more. arrivedMs is when the request arrived, in Unix milliseconds; if a commit is sent again, the
 // first one's counts. The error is ErrGone if the transaction has ended.
 func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*writequeue.Job, error) {
@@ -71,7 +71,7 @@ func (t *Table) setCommitting(transaction *Transaction, committing bool) (open b
 	return t.open[transaction.id.Text] == transaction
 }
 
-// commit is the lane's copy of a transaction. It is immutable.
+// commit is the write queue's copy of a transaction. It is immutable.
 type commit struct {
 	base    *graph.Graph
 	mode    mode
@@ -79,7 +79,7 @@ type commit struct {
 	stats   cypher.Stats
 }
 
-// draft applies the changes to the lane's newest version, with all constraints, if nothing that was read has changed (R15).
+// draft applies the changes to the write queue's newest version, with all constraints, if nothing that was read has changed (R15).
 // A transaction without changes never conflicts.
 func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error) {
 	summary := cypher.Summary{Stats: c.stats}

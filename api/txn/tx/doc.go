@@ -4,9 +4,9 @@
 //	Table.Take         begins a step, one at a time; the idle timer stops during it
 //	 ├ Run             runs a statement behind a savepoint; the graph records what it reads
 //	 │  └ repeat       with locks: takes them, or undoes it, waits, moves the transaction to a later version, and runs it again
-//	 ├ Commit          freezes the transaction and turns it into a job of the lane
-//	 │  └ draft        checks on the lane's newest version that nothing read has changed, and adopts or replays the draft
-//	 └ End             records how the transaction ended, releases its locks, and returns unused ids to the lane
+//	 ├ Commit          freezes the transaction and turns it into a job of the write queue
+//	 │  └ draft        checks on the write queue's newest version that nothing read has changed, and adopts or replays the draft
+//	 └ End             records how the transaction ended, releases its locks, and returns unused ids to the write queue
 //	Table.Close        ends all transactions, because leadership moved
 //
 // What differs between the isolation levels and the interfaces is in the transaction's mode (mode.go).

@@ -62,7 +62,7 @@ func (t *Transaction) SetCommitter(recheck func() error) { t.recheck = recheck }
 type Writer struct {
 	KeyID       string
 	AuthVersion uint64
-	Permission  tenancy.Function
+	Permission  tenancy.Permission
 }
 
 // AddWriter records a writer, who must still have the permission at the commit.

@@ -23,7 +23,7 @@ type mode interface {
 	write(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (cypher.Summary, error)
 	// beforeCommit completes the job of the commit.
 	beforeCommit(job *writequeue.Job)
-	// validate returns a conflict unless the changes that were made on base may be replayed on the lane's newest version.
+	// validate returns a conflict unless the changes that were made on base may be replayed on the write queue's newest version.
 	validate(base, newest *graph.Graph) error
 	// bytes estimates the memory of what the mode records, without the locks.
 	bytes() int

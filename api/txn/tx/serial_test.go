@@ -202,7 +202,7 @@ func (b *bench) applyBeside(prepared *cypher.Cache, text string) string {
 		b.t.Fatalf("%s: %v", text, err)
 	}
 	b.stamp++
-	draft, out := graph.NewDraft(b.applied, graph.Stamp{Term: 3, Sequence: b.stamp}, graph.DraftLimits{}), &rows{}
+	draft, out := graph.NewDraft(b.applied, graph.VersionID{Term: 3, Sequence: b.stamp}, graph.DraftLimits{}), &rows{}
 	draft.UseBlocks(func(kind graph.EntityKind) (graph.Block, error) { return b.reserve(kind, 4), nil })
 	if _, err = cypher.Write(b.t.Context(), q, draft, cypher.Options{}, out); err == nil {
 		err = draft.FreeUnusedNames()

@@ -198,7 +198,7 @@ func (t *Table) holds(transaction *Transaction) bool {
 }
 
 // Release ends a step; the transaction stays open. If its commit has begun, it stays only to tell the outcome, and its locks end
-// when the lane is done with it.
+// when the write queue is done with it.
 func (t *Table) Release(transaction *Transaction) {
 	if transaction.committing {
 		transaction.locks.Release()

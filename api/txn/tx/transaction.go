@@ -59,9 +59,9 @@ type Spec struct {
 	Index uint64
 	// Release allows Base to leave memory. It is called once, when the transaction ends. May be nil.
 	Release func()
-	// Reserve reserves ids in the lane.
+	// Reserve reserves ids in the write queue.
 	Reserve func(ctx context.Context, kind graph.EntityKind, count uint64) (graph.Block, error)
-	// GiveBack returns unused ids of an ended transaction to the lane. It must not block.
+	// GiveBack returns unused ids of an ended transaction to the write queue. It must not block.
 	GiveBack func(unused [2]graph.Block)
 	// Now is when the transaction began, for Cypher's transaction clock.
 	Now time.Time
@@ -194,7 +194,7 @@ const (
 func (t *Transaction) block(kind graph.EntityKind) (graph.Block, error) {
 	size := min(max(2*t.reserved[kind], firstBlock), lastBlock)
 	if t.pacer != nil {
-		t.pacer.Over() // the lane may be busy
+		t.pacer.Over() // the write queue may be busy
 	}
 	began := time.Now()
 	block, err := t.reserve(t.statement, kind, size)

@@ -122,14 +122,14 @@ func (b *bench) apply(query string) {
 		b.t.Fatal(err)
 	}
 	b.stamp++
-	draft := graph.NewDraft(b.applied, graph.Stamp{Term: 3, Sequence: b.stamp}, graph.DraftLimits{})
+	draft := graph.NewDraft(b.applied, graph.VersionID{Term: 3, Sequence: b.stamp}, graph.DraftLimits{})
 	if _, err := cypher.Write(b.t.Context(), prepared, draft, cypher.Options{}, &rows{}); err != nil {
 		b.t.Fatal(err)
 	}
 	b.applied = draft.Graph()
 }
 
-// commit does what a lane does with a commit.
+// commit does what a write queue does with a commit.
 func (b *bench) commit(one *Transaction) error {
 	b.t.Helper()
 	b.take(one)
@@ -138,7 +138,7 @@ func (b *bench) commit(one *Transaction) error {
 		b.t.Fatal(err)
 	}
 	b.stamp++
-	draft := graph.NewDraft(b.applied, graph.Stamp{Term: 3, Sequence: b.stamp}, graph.DraftLimits{})
+	draft := graph.NewDraft(b.applied, graph.VersionID{Term: 3, Sequence: b.stamp}, graph.DraftLimits{})
 	_, err = job.Draft(b.applied, draft)
 	if err == nil {
 		b.applied = draft.Graph()

@@ -17,7 +17,7 @@ const measureEvery = time.Second
 // versionPair names two versions of a database.
 type versionPair struct {
 	place        fsm.Place
-	older, newer graph.Stamp
+	older, newer graph.VersionID
 }
 
 // measureLater starts the timer of chargeVersions, unless it runs. The caller holds mu.

@@ -22,7 +22,7 @@ var errNoRoomForEvents = errors.New("the disks have no room for the events of th
 
 // checkCapacity rejects a write, or its next part, that does not fit on a voter's disk or into this node's memory (R21). The write has
 // begun on base.
-func (l *lane) checkCapacity(base *graph.Graph, p graph.Part) error {
+func (l *writeQueue) checkCapacity(base *graph.Graph, p graph.Part) error {
 	before, on, after := base.Meta(), p.On.Meta(), p.Built.Meta()
 	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
 	if short := l.set.config.Node.CheckDisks(); short != nil {
@@ -44,7 +44,7 @@ const smallChangeBytes = 4 << 10
 
 // claimForLog claims room for what changes take in the log, beyond what they free and beyond their events. They may be large although the
 // data does not grow, as when a statement deletes what it has created. Those of a delete are smaller than what it frees.
-func (l *lane) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
+func (l *writeQueue) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
 	logged := uint64(len(changes.Ops))
 	for _, name := range changes.Strings {
 		logged += uint64(len(name))
@@ -57,7 +57,7 @@ func (l *lane) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
 }
 
 // claimForEvents claims room for the events that a write or its part appends between two versions.
-func (l *lane) claimForEvents(base, from, to graph.Meta) error {
+func (l *writeQueue) claimForEvents(base, from, to graph.Meta) error {
 	if to.Capture.Bytes <= from.Capture.Bytes || to.Capture.First != from.Capture.First && from.Capture.Mode != graph.CaptureOff {
 		return nil // a move that begins a stream anew takes over its source's count
 	}
@@ -74,7 +74,7 @@ const freeingRewriteBytes = 1 << 20
 
 // claimForRewrites claims room for the records that a write or its part stores again. The write has begun on base, and this part
 // on on. layered is nil, or sums up the parts: their records wait in a layer, and are all stored once more when that is merged.
-func (l *lane) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
+func (l *writeQueue) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
 	rewritten, err := dryRun.RewrittenBytes(on)
 	if err != nil || rewritten == 0 {
 		return err
@@ -91,7 +91,7 @@ func (l *lane) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered
 }
 
 // maxEventBytes returns the size of events beyond which a job's write to base goes without them.
-func (l *lane) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) uint64 {
+func (l *writeQueue) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) uint64 {
 	account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant)
 	switch {
 	case !ok:

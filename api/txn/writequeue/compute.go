@@ -37,7 +37,7 @@ type member struct {
 	applied bool
 }
 
-// batch is a sequence of jobs that are executed and proposed together. A lane has at most one batch in flight.
+// batch is a sequence of jobs that are executed and proposed together. A write queue has at most one batch in flight.
 type batch struct {
 	members []*member
 	pinned  fsm.Pinned  // the applied version on which the batch started
@@ -46,7 +46,7 @@ type batch struct {
 
 // compute executes queued jobs until the batch is full or the queue is empty. Each job sees the changes of the previous
 // ones.
-func (l *lane) compute() *batch {
+func (l *writeQueue) compute() *batch {
 	l.publishFreeIDs(nil)
 	b := &batch{}
 	pinned, err := l.base()
@@ -100,7 +100,7 @@ func (l *lane) compute() *batch {
 // base returns the applied graph version on which the next batch starts. It waits until the indexes that check
 // constraints are built, and for the first batch of a term until all range indexes are (R19). The tenant must also fit
 // into memory (R21). Queued jobs may expire during this wait.
-func (l *lane) base() (fsm.Pinned, error) {
+func (l *writeQueue) base() (fsm.Pinned, error) {
 	if l.set.config.Machine.Registry().Retained(l.place) {
 		return fsm.Pinned{}, ErrReplaced
 	}
@@ -115,7 +115,7 @@ func (l *lane) base() (fsm.Pinned, error) {
 
 // draft returns the draft to which a job writes. Only the first job of a batch may exceed the size of one command,
 // because its parts must not depend on uncommitted writes.
-func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
+func (l *writeQueue) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
 	stamp := l.nextStamp(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes}
 	if !first {
@@ -125,19 +125,19 @@ func (l *lane) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *lar
 	}
 	limits.MaxOperations = math.MaxInt
 	draft := graph.NewDraft(on, stamp, limits)
-	w := &largeWrite{lane: l, ticket: t, base: on, draft: draft}
-	draft.HandOut(w.firstPart(), func() graph.Stamp { return l.nextStamp(on.Stamp()) }, w.send)
+	w := &largeWrite{writeQueue: l, ticket: t, base: on, draft: draft}
+	draft.HandOut(w.firstPart(), func() graph.VersionID { return l.nextStamp(on.Stamp()) }, w.send)
 	return draft, w
 }
 
-// ErrNeedsApplied is the error of a job that reads from the store what belongs to its version. The lane runs it again as the first of
+// ErrNeedsApplied is the error of a job that reads from the store what belongs to its version. The write queue runs it again as the first of
 // a batch, which begins on the applied version.
 var ErrNeedsApplied = errors.New("the version is not applied yet")
 
 // execute runs one job on a draft of current. It returns the job's batch member and, if the job has a command to
 // propose, the resulting graph version. The member is nil if the job was proposed in parts, or must be executed again
 // as the first job of a batch.
-func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *graph.Draft, large *largeWrite) (*member, *graph.Graph) {
+func (l *writeQueue) execute(t *ticket, current *graph.Graph, after *member, draft *graph.Draft, large *largeWrite) (*member, *graph.Graph) {
 	m := &member{ticket: t, after: after}
 	if t.ctx.Err() != nil {
 		m.err = ErrExpired
@@ -182,7 +182,7 @@ func (l *lane) execute(t *ticket, current *graph.Graph, after *member, draft *gr
 
 // run executes the job on a draft of current, notes when data expires next, captures its changes, and frees the names that it leaves unused.
 // Those that old data has left unused go first, since they count for the limit.
-func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
+func (l *writeQueue) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	if current.NamesMayBeInTheWay() {
 		if err := draft.FreeUnusedNames(); err != nil {
 			return err
@@ -219,7 +219,7 @@ func (l *lane) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 }
 
 // describe returns the origin of a job's events.
-func (l *lane) describe(job *Job) (origin graph.EventOrigin) {
+func (l *writeQueue) describe(job *Job) (origin graph.EventOrigin) {
 	if job.Origin != nil {
 		origin = job.Origin()
 	}
@@ -231,7 +231,7 @@ func (l *lane) describe(job *Job) (origin graph.EventOrigin) {
 }
 
 // evaluate writes the job's changes to the draft, and stores its result in m.
-func (l *lane) evaluate(m *member, current *graph.Graph, draft *graph.Draft) error {
+func (l *writeQueue) evaluate(m *member, current *graph.Graph, draft *graph.Draft) error {
 	job := m.ticket.job
 	if job.Draft != nil {
 		l.releaseIDs(job)
@@ -260,7 +260,7 @@ func (l *lane) evaluate(m *member, current *graph.Graph, draft *graph.Draft) err
 	return err
 }
 
-// runQuery evaluates the job's query. It turns a panic into an error, so that other jobs in the lane are not affected.
+// runQuery evaluates the job's query. It turns a panic into an error, so that other jobs in the write queue are not affected.
 func runQuery(t *ticket, draft *graph.Draft, rows *RowBuffer) (summary cypher.Summary, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -271,7 +271,7 @@ func runQuery(t *ticket, draft *graph.Draft, rows *RowBuffer) (summary cypher.Su
 }
 
 // stage builds the log command for a finished draft, and verifies it in a dry run (R12).
-func (l *lane) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member, *graph.Graph) {
+func (l *writeQueue) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member, *graph.Graph) {
 	if err := draft.Check(); err != nil { // a Cypher statement has already checked this, but Job.Draft may not have
 		m.result, m.err = Result{}, err
 		return m, nil
@@ -305,7 +305,7 @@ func addRows(m *member, write *command.GraphWrite) {
 
 // stageViolation builds a command that changes no data, and only records a constraint violation under the client's
 // idempotency key (R10).
-func (l *lane) stageViolation(m *member, base *graph.Graph, stamp graph.Stamp, refused error) (*member, *graph.Graph) {
+func (l *writeQueue) stageViolation(m *member, base *graph.Graph, stamp graph.VersionID, refused error) (*member, *graph.Graph) {
 	m.result, m.err = Result{}, refused
 	draft := graph.NewDraft(base, stamp, graph.DraftLimits{})
 	write := l.command(m, draft.Changes())
@@ -314,7 +314,7 @@ func (l *lane) stageViolation(m *member, base *graph.Graph, stamp graph.Stamp, r
 }
 
 // dryRun verifies a write, or the last part of large, which is otherwise nil.
-func (l *lane) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph, large *largeWrite) (*member, *graph.Graph) {
+func (l *writeQueue) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph, large *largeWrite) (*member, *graph.Graph) {
 	dryRun, err := l.set.config.Machine.DryRun(write, base, built)
 	if err == nil && large != nil {
 		err = l.claimForRewrites(large.base.Meta(), base.Meta(), dryRun, &large.rewritten)
@@ -332,7 +332,7 @@ func (l *lane) dryRun(m *member, write *command.GraphWrite, base, built *graph.G
 	return m, built
 }
 
-func (l *lane) command(m *member, changes graph.Changes) *command.GraphWrite {
+func (l *writeQueue) command(m *member, changes graph.Changes) *command.GraphWrite {
 	return &command.GraphWrite{
 		Header:      command.Header{Term: l.term, TimeMs: l.set.config.NowMs(), Request: m.ticket.job.Request},
 		Tenant:      l.place.Tenant,

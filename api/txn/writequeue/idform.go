@@ -9,7 +9,7 @@ import (
 )
 
 // A write may store element ids as text, so it must take effect under the form with which it has computed them. Every write passes a
-// lane, where that is checked, and the form changes only while no write that has passed the check is in flight.
+// write queue, where that is checked, and the form changes only while no write that has passed the check is in flight.
 
 // IDForms is a set of forms of element ids.
 type IDForms uint8
@@ -20,7 +20,7 @@ func (s IDForms) With(form fn.IDForm) IDForms { return s | 1<<form }
 var errIDForm error = &ConflictError{About: "the tenant's setting cypher"}
 
 // checkIDForm returns an error unless the tenant keeps the form of element ids that a job has used.
-func (l *lane) checkIDForm(job *Job) error {
+func (l *writeQueue) checkIDForm(job *Job) error {
 	if job.IDForms == 0 {
 		return nil
 	}
@@ -36,12 +36,12 @@ func (l *lane) checkIDForm(job *Job) error {
 
 // ChangeIDForm waits for a tenant's writes in flight, and then calls change, which must not return before its command is applied.
 // Meanwhile the tenant's statements that write fail with a conflict.
-func (l *Lanes) ChangeIDForm(ctx context.Context, tenant tenancy.ID, change func() error) error {
+func (l *Set) ChangeIDForm(ctx context.Context, tenant tenancy.ID, change func() error) error {
 	if _, changing := l.changingIDForm.LoadOrStore(tenant, nil); changing {
 		return errIDForm
 	}
 	defer l.changingIDForm.Delete(tenant)
-	for _, one := range l.lanesOf(tenant) {
+	for _, one := range l.writeQueuesOf(tenant) {
 		select {
 		case one.batching <- struct{}{}:
 			<-one.batching
@@ -52,10 +52,10 @@ func (l *Lanes) ChangeIDForm(ctx context.Context, tenant tenancy.ID, change func
 	return change()
 }
 
-func (l *Lanes) lanesOf(tenant tenancy.ID) (found []*lane) {
+func (l *Set) writeQueuesOf(tenant tenancy.ID) (found []*writeQueue) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for place, one := range l.lanes {
+	for place, one := range l.writeQueues {
 		if place.Tenant == tenant {
 			found = append(found, one)
 		}

@@ -29,9 +29,9 @@ type reservation struct {
 // Reserve reserves a block of node or relationship ids in a database, which later writes will not allocate. It returns
 // at once unless a batch is executing, in which case the request is queued like a write. Reservations end with the term
 // (R14).
-func (l *Lanes) Reserve(ctx context.Context, term uint64, place fsm.Place, kind graph.EntityKind, count uint64) (graph.Block, error) {
+func (l *Set) Reserve(ctx context.Context, term uint64, place fsm.Place, kind graph.EntityKind, count uint64) (graph.Block, error) {
 	wanted := &reservation{kind: kind, count: count}
-	if done, err := l.existingLane(term, place).tryReserve(wanted); done {
+	if done, err := l.existingWriteQueue(term, place).tryReserve(wanted); done {
 		return wanted.block, err
 	}
 	job := &Job{reservation: wanted}
@@ -42,19 +42,19 @@ func (l *Lanes) Reserve(ctx context.Context, term uint64, place fsm.Place, kind 
 	return wanted.block, nil
 }
 
-// existingLane returns a database's lane for a term, or nil if it has none.
-func (l *Lanes) existingLane(term uint64, place fsm.Place) *lane {
+// existingWriteQueue returns a database's write queue for a term, or nil if it has none.
+func (l *Set) existingWriteQueue(term uint64, place fsm.Place) *writeQueue {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.term != term {
 		return nil
 	}
-	return l.lanes[place]
+	return l.writeQueues[place]
 }
 
 // publishFreeIDs records the next free ids of the last executed version, so that reservations can be served without
 // queueing. A nil version makes them queue again.
-func (l *lane) publishFreeIDs(last *graph.Graph) {
+func (l *writeQueue) publishFreeIDs(last *graph.Graph) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.free = nil
@@ -64,8 +64,8 @@ func (l *lane) publishFreeIDs(last *graph.Graph) {
 	}
 }
 
-// tryReserve serves a reservation without queueing. It returns false if the lane is executing a batch.
-func (l *lane) tryReserve(wanted *reservation) (done bool, err error) {
+// tryReserve serves a reservation without queueing. It returns false if the write queue is executing a batch.
+func (l *writeQueue) tryReserve(wanted *reservation) (done bool, err error) {
 	if l == nil {
 		return false, nil
 	}
@@ -85,9 +85,9 @@ func (l *lane) tryReserve(wanted *reservation) (done bool, err error) {
 
 // ReleaseIDs makes the unused remainders of reserved id blocks available again. It does not wait. If the term has ended
 // or the queue is full, it does nothing.
-func (l *Lanes) ReleaseIDs(term uint64, place fsm.Place, unused [2]graph.Block) {
+func (l *Set) ReleaseIDs(term uint64, place fsm.Place, unused [2]graph.Block) {
 	job := &Job{Unused: unused, releasesIDs: true}
-	if l.existingLane(term, place).tryReleaseIDs(job) {
+	if l.existingWriteQueue(term, place).tryReleaseIDs(job) {
 		return
 	}
 	rand.Read(job.Request[:]) // never fails
@@ -96,7 +96,7 @@ func (l *Lanes) ReleaseIDs(term uint64, place fsm.Place, unused [2]graph.Block) 
 
 // handleIDRequest serves a job that only reserves or releases ids, and so needs no command. It returns false for any
 // other job.
-func (l *lane) handleIDRequest(t *ticket, current *graph.Graph) (done bool) {
+func (l *writeQueue) handleIDRequest(t *ticket, current *graph.Graph) (done bool) {
 	switch {
 	case t.job.reservation != nil:
 		l.reserve(t, current)
@@ -109,12 +109,12 @@ func (l *lane) handleIDRequest(t *ticket, current *graph.Graph) (done bool) {
 	return true
 }
 
-func (l *lane) reserve(t *ticket, current *graph.Graph) {
+func (l *writeQueue) reserve(t *ticket, current *graph.Graph) {
 	t.answer(Result{}, l.reserveBlock(t.job.reservation, nextIDs(current.Meta())))
 }
 
 // reserveBlock reserves a block above all ids that are in use or already reserved.
-func (l *lane) reserveBlock(r *reservation, next [2]uint64) error {
+func (l *writeQueue) reserveBlock(r *reservation, next [2]uint64) error {
 	first := max(next[r.kind], l.reserved[r.kind])
 	if first+r.count > next[r.kind]+maxReserved {
 		return ErrReserved
@@ -129,7 +129,7 @@ func nextIDs(meta graph.Meta) [2]uint64 {
 }
 
 // freeIDs returns the lowest node and relationship ids that are neither in use nor reserved.
-func (l *lane) freeIDs(meta graph.Meta) [2]uint64 {
+func (l *writeQueue) freeIDs(meta graph.Meta) [2]uint64 {
 	free := nextIDs(meta)
 	for kind := range free {
 		free[kind] = max(free[kind], l.reserved[kind])
@@ -138,7 +138,7 @@ func (l *lane) freeIDs(meta graph.Meta) [2]uint64 {
 }
 
 // skipReserved makes a draft allocate its ids above all reserved blocks.
-func (l *lane) skipReserved(draft *graph.Draft, meta graph.Meta) {
+func (l *writeQueue) skipReserved(draft *graph.Draft, meta graph.Meta) {
 	next := nextIDs(meta)
 	if l.reserved[graph.NodeEntity] <= next[graph.NodeEntity] && l.reserved[graph.RelationshipEntity] <= next[graph.RelationshipEntity] {
 		return
@@ -147,8 +147,8 @@ func (l *lane) skipReserved(draft *graph.Draft, meta graph.Meta) {
 		max(next[graph.RelationshipEntity], l.reserved[graph.RelationshipEntity]))
 }
 
-// tryReleaseIDs releases a job's unused ids without queueing. It returns false if the lane is executing a batch.
-func (l *lane) tryReleaseIDs(job *Job) bool {
+// tryReleaseIDs releases a job's unused ids without queueing. It returns false if the write queue is executing a batch.
+func (l *writeQueue) tryReleaseIDs(job *Job) bool {
 	if l == nil {
 		return false
 	}
@@ -162,7 +162,7 @@ func (l *lane) tryReleaseIDs(job *Job) bool {
 
 // releaseIDs releases the job's unused id blocks, provided that no higher block has been reserved since. It clears
 // Job.Unused, so that executing the job again does not release them twice.
-func (l *lane) releaseIDs(job *Job) {
+func (l *writeQueue) releaseIDs(job *Job) {
 	for kind, block := range job.Unused {
 		if block.Count > 0 && block.First+block.Count == l.reserved[kind] {
 			l.reserved[kind] = block.First

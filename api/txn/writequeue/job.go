@@ -32,7 +32,7 @@ var (
 
 // ExplainGone returns ErrReplaced in the place of fsm.ErrDatabaseUnknown if a job's database is gone because its name was replaced
 // more than once.
-func ExplainGone(machine *fsm.Machine, at fsm.Place, name string, err error) error {
+func ExplainGone(machine *fsm.StateMachine, at fsm.Place, name string, err error) error {
 	if !errors.Is(err, fsm.ErrDatabaseUnknown) {
 		return err
 	}
@@ -69,7 +69,7 @@ type Job struct {
 	// Query is the prepared write or schema statement. It is nil if Draft is set.
 	Query *cypher.Query
 	// Draft is the alternative to Query for other writes, such as committing a transaction. It writes its changes to
-	// draft, which is based on the version on. The lane's goroutine calls it each time the job is executed.
+	// draft, which is based on the version on. The write queue's goroutine calls it each time the job is executed.
 	Draft func(on *graph.Graph, draft *graph.Draft) (cypher.Summary, error)
 	// Migration, if not nil, is checked before Query runs, and written together with its changes.
 	Migration *migration.Step
@@ -80,7 +80,7 @@ type Job struct {
 	FreeIDs *[2]uint64
 	// Patience is how much longer to wait for the outcome of an already proposed write after its context has ended.
 	Patience time.Duration
-	// Unused is the remainder of the id blocks that were reserved for Draft. The lane may allocate these ids to other
+	// Unused is the remainder of the id blocks that were reserved for Draft. The write queue may allocate these ids to other
 	// writes.
 	Unused [2]graph.Block
 	// Options holds the query's parameters, the statement's timestamp and the tenant's limits.
@@ -96,14 +96,14 @@ type Job struct {
 	Forwarded bool
 	// Wrote, if not nil, is called with the number of operations in each part of a large write, to report progress.
 	Wrote func(operations int)
-	// Encode appends one result row to dst in the client's wire format. It is called on the lane's goroutine.
+	// Encode appends one result row to dst in the client's wire format. It is called on the write queue's goroutine.
 	Encode func(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error)
 	// ReserveRows, if not nil, charges the memory of the encoded rows until the client has read them. Its error fails the write before
-	// it has an effect. It is called on the lane's goroutine.
+	// it has an effect. It is called on the write queue's goroutine.
 	ReserveRows func(bytes int64) error
 	// Waiter, if not nil, makes the job wait for transactions that have locked data that it writes.
 	Waiter lock.Waiter
-	// Locks, if not nil, holds the locks of the transaction that the job commits. The lane takes what the commit needs in addition, and
+	// Locks, if not nil, holds the locks of the transaction that the job commits. The write queue takes what the commit needs in addition, and
 	// releases them all once it is applied. AwaitLocks then takes the place of Waiter: it calls Locks.Wait.
 	Locks      *lock.Owner
 	AwaitLocks func(context.Context) error

@@ -40,7 +40,7 @@ var (
 const contentionWindow = 100 * time.Millisecond
 
 // pace chooses the rate of a large write, depending on whether other writes were proposed recently.
-func (l *Lanes) pace() pace {
+func (l *Set) pace() pace {
 	if last := l.proposed.Load(); last != 0 && time.Since(l.began)-time.Duration(last) < contentionWindow {
 		return sharedPace
 	}
@@ -49,10 +49,10 @@ func (l *Lanes) pace() pace {
 
 // largeWrite is the state of a write that is being proposed in parts.
 type largeWrite struct {
-	lane   *lane
-	ticket *ticket
-	base   *graph.Graph // the graph version on which the write started
-	draft  *graph.Draft
+	writeQueue *writeQueue
+	ticket     *ticket
+	base       *graph.Graph // the graph version on which the write started
+	draft      *graph.Draft
 
 	number  uint32    // sequence number of the next part
 	since   time.Time // when work on the current part started
@@ -79,8 +79,8 @@ const hurryWithin = 15 * time.Second
 
 // pace chooses the rate of the write's next part.
 func (w *largeWrite) pace() pace {
-	if !w.ticket.job.Background || w.lane.set.Queued(w.lane.place) > 0 { // its pauses would hold up its own database's writes
-		return w.lane.set.pace()
+	if !w.ticket.job.Background || w.writeQueue.set.Queued(w.writeQueue.place) > 0 { // its pauses would hold up its own database's writes
+		return w.writeQueue.set.pace()
 	}
 	if deadline, ok := w.ticket.ctx.Deadline(); ok && time.Until(deadline) < hurryWithin {
 		return exclusivePace
@@ -104,7 +104,7 @@ func (w *largeWrite) end() {
 	if err == nil {
 		err = w.drain(0)
 	}
-	l, m, last := w.lane, w.member, graph.Part{}
+	l, m, last := w.writeQueue, w.member, graph.Part{}
 	if err == nil {
 		last = w.draft.LastPart()
 		err = l.claimForEvents(w.base.Meta(), last.On.Meta(), last.Built.Meta())
@@ -128,7 +128,7 @@ func (w *largeWrite) end() {
 // send proposes one part other than the last, after waiting until few enough parts are in flight. It returns the size
 // limits of the next part.
 func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
-	machine, l, pace := w.lane.set.config.Machine, w.lane, w.pace()
+	machine, l, pace := w.writeQueue.set.config.Machine, w.writeQueue, w.pace()
 	l.beginWork(w.ticket)
 	work := w.ticket.work
 	work.rest() // while waiting for Raft
@@ -226,7 +226,7 @@ func (*replayedError) Error() string { return "the write was already applied" }
 // failed handles a large write that ended before its last part: it requeues the job if a retry can succeed, and answers
 // it otherwise.
 func (w *largeWrite) failed(m *member, err error) {
-	l, t := w.lane, w.ticket
+	l, t := w.writeQueue, w.ticket
 	var replay *replayedError
 	switch {
 	case errors.As(err, &replay):
@@ -253,7 +253,7 @@ func (w *largeWrite) failed(m *member, err error) {
 // abort proposes a command that rolls back the applied parts on every node. It does not wait for the outcome, because
 // the database's next write or the next term would roll them back too.
 func (w *largeWrite) abort() {
-	l := w.lane
+	l := w.writeQueue
 	if w.number == 0 {
 		return
 	}

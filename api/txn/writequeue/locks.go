@@ -14,12 +14,12 @@ import (
 )
 
 // errLocked means that a job tried to write data that a transaction has locked. The job has no effect, and Run waits
-// for the locks outside the lane before it retries.
+// for the locks outside the write queue before it retries.
 var errLocked = errors.New("a transaction has locked what the write changes")
 
-// Locks returns a database's lock table for a term. It returns nil if locking is disabled or the lanes are not open for
+// Locks returns a database's lock table for a term. It returns nil if locking is disabled or the write queues are not open for
 // that term.
-func (l *Lanes) Locks(term uint64, place fsm.Place) *lock.Table {
+func (l *Set) Locks(term uint64, place fsm.Place) *lock.Table {
 	if l.locks.Wait < 0 {
 		return nil
 	}
@@ -27,17 +27,17 @@ func (l *Lanes) Locks(term uint64, place fsm.Place) *lock.Table {
 }
 
 // StrictLocks is Locks for read committed, where locking cannot be disabled.
-func (l *Lanes) StrictLocks(term uint64, place fsm.Place) *lock.Table {
+func (l *Set) StrictLocks(term uint64, place fsm.Place) *lock.Table {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if term == 0 || l.term != term {
 		return nil
 	}
-	return l.lane(place).locks
+	return l.writeQueue(place).locks
 }
 
 // locksOf returns the owner of a job's locks, or nil if it takes none.
-func (l *Lanes) locksOf(job *Job, one *lane) *lock.Owner {
+func (l *Set) locksOf(job *Job, one *writeQueue) *lock.Owner {
 	switch {
 	case job.Waiter == nil:
 		return job.Locks
@@ -50,19 +50,19 @@ func (l *Lanes) locksOf(job *Job, one *lane) *lock.Owner {
 }
 
 // LockSettings returns the wait limit and the counters that all lock tables share.
-func (l *Lanes) LockSettings() *lock.Settings { return &l.locks }
+func (l *Set) LockSettings() *lock.Settings { return &l.locks }
 
-// Run executes a job in its database's lane and waits for the result. It returns leader.ErrNotTaken unless this node is
+// Run executes a job in its database's write queue and waits for the result. It returns leader.ErrNotTaken unless this node is
 // the leader of exactly the given term (R10).
 //
 // If ctx ends, a job that is still queued fails with ErrExpired, and a job that is executing fails with its query's
 // error. A job that was already proposed, or depends on a write that was, fails with leader.ErrUnknownOutcome. A job
 // that takes locks can also fail with the errors of lock.Owner.Wait or Job.AwaitLocks. Those also bound how often it runs.
-func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
+func (l *Set) Run(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
 	if job.Locks == nil {
 		defer func() { job.locks.Release() }()
 	}
-	if phase.Recorded(ctx) { // the lane would load the database outside of the request's span, and reports a failure itself
+	if phase.Recorded(ctx) { // the write queue would load the database outside of the request's span, and reports a failure itself
 		if pinned, err := l.config.Machine.Pin(ctx, place.Tenant, place.Database); err == nil {
 			pinned.Release()
 		}
@@ -87,8 +87,8 @@ func (l *Lanes) Run(ctx context.Context, term uint64, place fsm.Place, job *Job)
 	}
 }
 
-// checkWritable returns why no write of the lane can be applied: its database was replaced or dropped, or its tenant has left.
-func (l *lane) checkWritable() error {
+// checkWritable returns why no write of the write queue can be applied: its database was replaced or dropped, or its tenant has left.
+func (l *writeQueue) checkWritable() error {
 	registry := l.set.config.Machine.Registry()
 	switch _, exists := registry.Account(l.place.Tenant); {
 	case registry.Retained(l.place):
@@ -103,7 +103,7 @@ func (l *lane) checkWritable() error {
 
 // runLocking executes the job and acquires the locks for its changes. It returns errLocked if a transaction holds one
 // of them. The locks stay until the end of the batch, even if the job's caller gives up: its write may still be applied.
-func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
+func (l *writeQueue) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
 	job := m.ticket.job
 	if job.locks == nil {
 		return l.run(m, current, draft)
@@ -134,7 +134,7 @@ func (l *lane) runLocking(m *member, current *graph.Graph, draft *graph.Draft) e
 }
 
 // unpinLocks ends a batch for the owners of its locks.
-func (l *lane) unpinLocks() {
+func (l *writeQueue) unpinLocks() {
 	for _, owner := range l.lockOwners {
 		owner.Unpin()
 	}

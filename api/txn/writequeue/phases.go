@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/graph/phase"
 )
 
-// phases are the spans of a sampled ticket, of which one runs at a time. Its request and its lane both advance them.
+// phases are the spans of a sampled ticket, of which one runs at a time. Its request and its write queue both advance them.
 type phases struct {
 	ctx context.Context
 

@@ -30,7 +30,7 @@ const (
 
 // replay checks, before a job is executed, whether its idempotency key already has a record. If so, it stores the
 // recorded result in m and returns true.
-func (l *lane) replay(m *member) bool {
+func (l *writeQueue) replay(m *member) bool {
 	key := m.ticket.job.Idempotency
 	if key == nil {
 		return false
@@ -50,7 +50,7 @@ func (l *lane) replay(m *member) bool {
 
 // Replay returns the recorded result for an idempotency key, and whether there is one. Callers use it when an attempt
 // has ended without a known outcome.
-func Replay(machine *fsm.Machine, place fsm.Place, key *command.IdempotencyKey) (Result, bool, error) {
+func Replay(machine *fsm.StateMachine, place fsm.Place, key *command.IdempotencyKey) (Result, bool, error) {
 	record, ok := machine.PartRecord(place.Tenant, key)
 	switch {
 	case !ok:
@@ -65,7 +65,7 @@ func Replay(machine *fsm.Machine, place fsm.Place, key *command.IdempotencyKey) 
 // ResultFromApply builds the result of a forwarded write from the command as this node applied it. The idempotency
 // record takes precedence, because a command that only records a constraint violation is applied like a successful
 // write.
-func ResultFromApply(machine *fsm.Machine, place fsm.Place, key *command.IdempotencyKey, applied fsm.Result) (Result, error) {
+func ResultFromApply(machine *fsm.StateMachine, place fsm.Place, key *command.IdempotencyKey, applied fsm.Result) (Result, error) {
 	switch {
 	case applied.Err != nil:
 		return Result{}, applied.Err
@@ -221,7 +221,7 @@ type recordedSummary struct {
 }
 
 // encodeSummary encodes the summary of a write for its log command.
-func (l *lane) encodeSummary(m *member) []byte {
+func (l *writeQueue) encodeSummary(m *member) []byte {
 	if m.ticket.job.Idempotency == nil {
 		return l.summary.encode(withinRecord(m.result.Summary))
 	}

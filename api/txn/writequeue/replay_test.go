@@ -91,7 +91,7 @@ func TestOutcome_WhatTheClientIsTold(t *testing.T) {
 		{name: "a damaged copy", outcome: fsm.WatchOutcome{Kind: fsm.OutcomeDamaged}, want: leader.ErrUnknownOutcome},
 	} {
 		m := &member{ticket: newTicket(context.Background(), &Job{})}
-		if again := (&lane{locks: lock.NewTable(new(lock.Settings))}).outcome(m, c.outcome); again != c.again {
+		if again := (&writeQueue{locks: lock.NewTable(new(lock.Settings))}).outcome(m, c.outcome); again != c.again {
 			t.Errorf("%s: to run again: %v", c.name, again)
 		}
 		if c.again {
@@ -107,7 +107,7 @@ func TestOutcome_WhatTheClientIsTold(t *testing.T) {
 func TestExecute_NotAfterItsDeadline(t *testing.T) {
 	over, cancel := context.WithCancel(context.Background())
 	cancel()
-	m, _ := (&lane{}).execute(newTicket(over, &Job{}), graph.Empty(), nil, nil, nil)
+	m, _ := (&writeQueue{}).execute(newTicket(over, &Job{}), graph.Empty(), nil, nil, nil)
 	if !errors.Is(m.err, ErrExpired) || m.write != nil {
 		t.Errorf("%v, proposes %v", m.err, m.write != nil)
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 // propose registers a watch for each command in the batch, then proposes the commands to Raft in order. A command that
-// is still waiting for room in the proposal queue when the lane closes is never appended to the log.
-func (l *lane) propose(b *batch) {
+// is still waiting for room in the proposal queue when the write queue closes is never appended to the log.
+func (l *writeQueue) propose(b *batch) {
 	machine := l.set.config.Machine
 	var writes []*member
 	var commands [][]byte
@@ -38,7 +38,7 @@ func (l *lane) propose(b *batch) {
 
 // settle waits until every command in the batch has been applied, has been rejected, or is known not to be in the log.
 // It answers the finished jobs, and puts those that must be executed again at the front of the queue.
-func (l *lane) settle(b *batch) {
+func (l *writeQueue) settle(b *batch) {
 	var again []*ticket
 	var unproposed []*member
 	for _, m := range b.members {
@@ -67,7 +67,7 @@ func (l *lane) settle(b *batch) {
 
 // await waits for the outcome of one command (R10) and answers its job. It returns true instead if the command had no
 // effect and the job must be executed again.
-func (l *lane) await(m *member) (again bool) {
+func (l *writeQueue) await(m *member) (again bool) {
 	defer m.watch.Cancel()
 	select {
 	case <-m.watch.Done():
@@ -80,7 +80,7 @@ func (l *lane) await(m *member) (again bool) {
 	return l.outcome(m, m.watch.Outcome())
 }
 
-func (l *lane) outcome(m *member, outcome fsm.WatchOutcome) (again bool) {
+func (l *writeQueue) outcome(m *member, outcome fsm.WatchOutcome) (again bool) {
 	switch outcome.Kind {
 	case fsm.OutcomeApplied:
 		return l.applied(m, outcome.Result)
@@ -94,7 +94,7 @@ func (l *lane) outcome(m *member, outcome fsm.WatchOutcome) (again bool) {
 
 // recorded returns the result of a write that this node did not see applied. Without an idempotency record, the outcome
 // is unknown.
-func (l *lane) recorded(key *command.IdempotencyKey) (Result, error) {
+func (l *writeQueue) recorded(key *command.IdempotencyKey) (Result, error) {
 	if key != nil {
 		if result, found, err := Replay(l.set.config.Machine, l.place, key); found {
 			return result, err
@@ -103,7 +103,7 @@ func (l *lane) recorded(key *command.IdempotencyKey) (Result, error) {
 	return Result{}, leader.ErrUnknownOutcome
 }
 
-func (l *lane) applied(m *member, r fsm.Result) (again bool) {
+func (l *writeQueue) applied(m *member, r fsm.Result) (again bool) {
 	switch {
 	case errors.Is(r.Err, fsm.ErrConflict):
 		return true
@@ -123,7 +123,7 @@ func (l *lane) applied(m *member, r fsm.Result) (again bool) {
 
 // notAppended handles a command that is known never to have entered the log. The job is executed again here if the term
 // has not ended, and is otherwise retried on the next leader (docs/decisions/replication.md).
-func (l *lane) notAppended(m *member) (again bool) {
+func (l *writeQueue) notAppended(m *member) (again bool) {
 	l.set.config.Machine.Offers().Withdraw(l.place.Tenant, l.place.Database, m.write.Changes.Stamp)
 	if term, leading := l.set.config.Node.Leadership(); leading && term == l.term {
 		l.refused = true
@@ -134,9 +134,9 @@ func (l *lane) notAppended(m *member) (again bool) {
 }
 
 // confirmAndAnswer answers jobs that read the applied version and proposed nothing. It first confirms with a quorum,
-// once for all of them, that the lane's term is still current (R9): a newer leader may have acknowledged writes that
+// once for all of them, that the write queue's term is still current (R9): a newer leader may have acknowledged writes that
 // this node has not seen. A job whose context ends before the confirmation fails with leader.ErrNotTaken.
-func (l *lane) confirmAndAnswer(members []*member) {
+func (l *writeQueue) confirmAndAnswer(members []*member) {
 	if len(members) == 0 {
 		return
 	}

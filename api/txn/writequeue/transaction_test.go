@@ -8,8 +8,8 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// reserve reserves a block of ids from an idle lane.
-func reserve(t *testing.T, l *lane, current *graph.Graph, count uint64) (graph.Block, error) {
+// reserve reserves a block of ids from an idle write queue.
+func reserve(t *testing.T, l *writeQueue, current *graph.Graph, count uint64) (graph.Block, error) {
 	t.Helper()
 	one := newTicket(context.Background(), &Job{reservation: &reservation{kind: graph.NodeEntity, count: count}})
 	l.reserve(one, current)
@@ -18,7 +18,7 @@ func reserve(t *testing.T, l *lane, current *graph.Graph, count uint64) (graph.B
 }
 
 func TestReserve_BlocksNeverMeet(t *testing.T) {
-	l, current := &lane{}, graph.Empty()
+	l, current := &writeQueue{}, graph.Empty()
 	first, err := reserve(t, l, current, 8)
 	if err != nil || first != (graph.Block{First: 0, Count: 8}) {
 		t.Fatalf("the first block is %v: %v", first, err)
@@ -42,7 +42,7 @@ func TestReserve_BlocksNeverMeet(t *testing.T) {
 	if l.reserved[graph.NodeEntity] != 16 {
 		t.Errorf("a job gave back twice: %d are reserved", l.reserved[graph.NodeEntity])
 	}
-	draft := graph.NewDraft(current, graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(current, graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	l.skipReserved(draft, current.Meta())
 	if id, err := draft.CreateNode(nil, nil); err != nil || id != 16 {
 		t.Errorf("a write beside the blocks makes node %d: %v", id, err)
@@ -53,14 +53,14 @@ func TestReserve_BlocksNeverMeet(t *testing.T) {
 }
 
 func TestReserve_IsBounded(t *testing.T) {
-	l := &lane{}
+	l := &writeQueue{}
 	if _, err := reserve(t, l, graph.Empty(), maxReserved); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := reserve(t, l, graph.Empty(), 1); !errors.Is(err, ErrReserved) {
 		t.Errorf("one id too many: %v", err)
 	}
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	l.skipReserved(draft, graph.Meta{})
 	id, err := draft.CreateNode(nil, nil)
 	if err != nil {

@@ -12,15 +12,15 @@ import (
 // smallWriteBytes is the size of changes up to which what follows their evaluation takes less time than scheduling it would.
 const smallWriteBytes = 4 << 10
 
-// work schedules and bills what a lane does for a job beside evaluating its query: events, the dry run and the encoding. It uses the job's
-// running query, or else a load of the job's Owner. Only the lane's goroutine uses it, from begin to end. The zero value does nothing.
+// work schedules and bills what a write queue does for a job beside evaluating its query: events, the dry run and the encoding. It uses the job's
+// running query, or else a load of the job's Owner. Only the write queue's goroutine uses it, from begin to end. The zero value does nothing.
 type work struct {
 	query *running.Query
 	load  *running.Load
 }
 
 // beginWork starts to account for a job, unless that has begun.
-func (l *lane) beginWork(t *ticket) {
+func (l *writeQueue) beginWork(t *ticket) {
 	if t.work != (work{}) {
 		return
 	}
@@ -32,7 +32,7 @@ func (l *lane) beginWork(t *ticket) {
 }
 
 // paceRest begins the work that follows the evaluation of a job, if that may take long.
-func (l *lane) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error {
+func (l *writeQueue) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error {
 	if draft.Bytes() > smallWriteBytes || base.Meta().Capture.Mode != graph.CaptureOff || migration.CountMarkers(base) > 0 {
 		l.beginWork(t)
 	}
@@ -44,7 +44,7 @@ func (l *lane) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error 
 }
 
 // longWork returns the pause for a job that fills its draft itself. It begins the job's work when that turns out to be long.
-func (l *lane) longWork(t *ticket) func() error {
+func (l *writeQueue) longWork(t *ticket) func() error {
 	var throttle exec.Throttle
 	return func() error {
 		if l.beginWork(t); t.work != (work{}) {
@@ -84,7 +84,7 @@ func (m eventMemory) Reserve(bytes int64) (err error) {
 }
 
 // captureChanges appends the events of a job's draft.
-func (l *lane) captureChanges(t *ticket, draft *graph.Draft, base *graph.Graph) error {
+func (l *writeQueue) captureChanges(t *ticket, draft *graph.Draft, base *graph.Graph) error {
 	defer draft.SetReserver(nil)
 	return graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) {
 		draft.SetReserver(eventMemory{t.work, draft.Graph().Meta().Bytes < base.Meta().Bytes})

@@ -8,8 +8,8 @@ import (
 // maxIdleWorkers limits the number of idle goroutines in the worker pool.
 const maxIdleWorkers = 256
 
-// workers is the pool of goroutines that process the lanes of one term. When many tenants write occasionally, nearly
-// every write finds its lane idle. Reusing goroutines avoids growing a new stack to the depth of a query each time.
+// workers is the pool of goroutines that process the write queues of one term. When many tenants write occasionally, nearly
+// every write finds its write queue idle. Reusing goroutines avoids growing a new stack to the depth of a query each time.
 type workers struct {
 	goroutines *sync.WaitGroup
 	next       chan func() // unbuffered: idle workers receive from it

@@ -44,7 +44,7 @@ type Result struct {
 	MaxMs      float64 `json:"max_ms"`
 }
 
-// door is a protocol and the nodes that are asked over it.
+// frontend is a protocol and the nodes that are asked over it.
 type door struct {
 	protocol  string
 	dial      func(load.Endpoint) (load.Conn, error)

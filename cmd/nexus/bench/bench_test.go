@@ -25,7 +25,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// serve starts a node with both doors behind TLS, and returns a tenant's client and options for the shortest run.
+// serve starts a node with both frontends behind TLS, and returns a tenant's client and options for the shortest run.
 func serve(t *testing.T) (*client.Client, Options) {
 	c := apitest.StartWith(t, 1, apitest.Options{Settings: func(_ string, c *config.Config) {
 		c.HTTP.TLSCertFile, c.HTTP.TLSKeyFile = c.Peer.CertFile, c.Peer.KeyFile

@@ -108,7 +108,7 @@ func (p *program) readStopped(ctx context.Context, dir string, read func(io.Read
 		defer writer.Wait()
 		defer in.Close()
 		writer.Go(func() {
-			out.CloseWithError(backup.Write(out, image.Machine, tenancy.ID{}, func() time.Time { return image.Time }))
+			out.CloseWithError(backup.Write(out, image.StateMachine, tenancy.ID{}, func() time.Time { return image.Time }))
 		})
 		return read(in)
 	})

@@ -197,7 +197,7 @@ func (r *importRun) openDownload(ctx context.Context, address boltcopy.Address) 
 		return nil, errors.New("no copy of this source into this database is unfinished")
 	}
 	r.bar, r.told = r.progress("downloading"), time.Now()
-	download.Told = func(p boltcopy.Progress) {
+	download.Report = func(p boltcopy.Progress) {
 		done, all := uint64(p.Read.Nodes+p.Read.Relationships), uint64(p.Expected.Nodes+p.Expected.Relationships)
 		r.tellProgress("downloaded", done, max(done, all))
 	}

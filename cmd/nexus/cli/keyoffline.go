@@ -29,7 +29,7 @@ func (p *program) createOfflineKey(ctx context.Context, dir, name string) error 
 	if id, err := provision.ReadNodeID(dir); err != nil || id == "" {
 		return cmp.Or(err, usage("--offline needs --data, the data directory of a node on this machine"))
 	}
-	record := tenancy.KeyRecord{Name: name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryFunction()}
+	record := tenancy.KeyRecord{Name: name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryPermission()}
 	text, err := newSecretFor(&record)
 	if err != nil {
 		return err

@@ -91,7 +91,7 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) (err error) {
 	if err != nil {
 		return err
 	}
-	from := sourceOf(image.Machine, tenant)
+	from := sourceOf(image.StateMachine, tenant)
 	from.pausesRoles = true
 	list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
 	if err == nil && !o.dryRun {
@@ -139,14 +139,14 @@ func findTarget(ctx context.Context, cluster *client.Client, argument string) (t
 
 // source is a tenant in a machine that serves no clients.
 type source struct {
-	machine   *fsm.Machine
+	machine   *fsm.StateMachine
 	tenant    tenancy.ID
 	databases []fsm.Database
 	// pausesRoles says that the copies go into live databases, which take only paused roles.
 	pausesRoles bool
 }
 
-func sourceOf(machine *fsm.Machine, tenant tenancy.ID) *source {
+func sourceOf(machine *fsm.StateMachine, tenant tenancy.ID) *source {
 	return &source{machine: machine, tenant: tenant, databases: machine.Registry().Databases(tenant)}
 }
 

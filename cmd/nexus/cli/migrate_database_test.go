@@ -32,7 +32,7 @@ func (x *migrationTarget) Send(_ context.Context, body []byte) (restore.CopyStat
 			x.t.Fatal(err)
 		}
 		if has := x.graph.Meta().Digest; has == piece.Before {
-			draft := graph.NewDraft(x.graph, graph.Stamp{Term: 9, Sequence: uint64(x.calls)}, graph.DraftLimits{})
+			draft := graph.NewDraft(x.graph, graph.VersionID{Term: 9, Sequence: uint64(x.calls)}, graph.DraftLimits{})
 			if err := draft.Replay(piece.Changes); err != nil {
 				x.t.Fatal(err)
 			}
@@ -58,7 +58,7 @@ func (x *migrationTarget) fail(applied bool) error {
 // migrationSource returns a graph that needs more than two pieces.
 func migrationSource(t *testing.T) *graph.Graph {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 20, MaxBytes: 1 << 28})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 20, MaxBytes: 1 << 28})
 	var properties value.MapBuilder
 	properties.Set("text", value.String("some text that takes room in a piece"))
 	for i := range 110_000 {
@@ -117,7 +117,7 @@ func TestMigrateDatabase_ResumesAfterAnInterruption(t *testing.T) {
 // TestMigrateDatabase_Fails for a target with other data, which it does not change, and for one that never confirms a piece.
 func TestMigrateDatabase_Fails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		other := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+		other := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 		if _, err := other.CreateNode([]string{"Other"}, nil); err != nil {
 			t.Fatal(err)
 		}

@@ -62,7 +62,7 @@ func noteIncomplete(printer *output.Printer, image *restore.Image) {
 
 // describeData returns the databases to copy, and announces them in the request.
 func (t *tenantImport) describeData(o tenantOptions) (*source, error) {
-	from, plan := sourceOf(t.image.Machine, t.account.ID), &t.request.Plan
+	from, plan := sourceOf(t.image.StateMachine, t.account.ID), &t.request.Plan
 	plan.AsOfMs, plan.IgnoreLimits = t.image.Time.UnixMilli(), o.swap.ignoreLimits
 	if o.database != "" {
 		plan.Only = tenancy.CanonicalDatabase(o.database)

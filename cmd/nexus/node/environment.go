@@ -63,11 +63,11 @@ type Overrides struct {
 	Machine func(*fsm.Config)
 	Raft    func(*raft.Config)
 	// Applier wraps the state machine that Raft calls.
-	Applier func(*fsm.Machine) raft.Machine
+	Applier func(*fsm.StateMachine) raft.Machine
 	Service func(*api.Config)
 	Bolt    func(*bolt.Config)
 	RPC     func(*rpc.Config)
-	MCP     func(*mcp.Door)
+	MCP     func(*mcp.Handler)
 }
 
 // overridden returns a configuration as an override leaves it.

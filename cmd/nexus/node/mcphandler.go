@@ -19,7 +19,7 @@ func (n *Node) mcpHandler(embedders []embedding.Service) rest.Agents {
 			return server.Cancel(r.Context(), a.Principal, a.Body)
 		}
 		return server.Serve(w, r, a.Body, mcp.Caller{
-			Principal: a.Principal, RequestID: a.RequestID, TraceID: a.TraceID, ArrivedMs: a.ArrivedMs, Told: a.Told, Load: a.Load,
+			Principal: a.Principal, RequestID: a.RequestID, TraceID: a.TraceID, ArrivedMs: a.ArrivedMs, Report: a.Report, Load: a.Load,
 		})
 	}
 }

@@ -43,7 +43,7 @@ type Node struct {
 	release Release
 	lock    *provision.DataLock
 	self    *selfManaged // nil without cluster.secrets_dir
-	machine *fsm.Machine
+	machine *fsm.StateMachine
 	raft    *raft.Node
 	audit   *audit.Log               // nil if disabled
 	spans   *sdktrace.TracerProvider // nil unless the node exports spans
@@ -145,7 +145,7 @@ func Start(ctx context.Context, c *config.Config, release Release, logger *slog.
 // Components are the parts of a running node that tests examine. Those that are switched off are nil.
 type Components struct {
 	Reserve *reserve.Reserve
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Raft    *raft.Node
 	Audit   *audit.Log
 	Service *api.Service

@@ -122,7 +122,7 @@ func mustEncode(cmd command.Command) []byte {
 }
 
 // timekeeper implements raft.Timekeeper.
-type timekeeper struct{ machine *fsm.Machine }
+type timekeeper struct{ machine *fsm.StateMachine }
 
 func (t timekeeper) Pack(commands [][]byte, monotonicMs, clockMs int64) []byte {
 	return t.machine.PackEntry(commands, command.Reading{MonotonicMs: monotonicMs, ClockMs: clockMs})

@@ -131,10 +131,10 @@ func ReadOperator(dir string) (*tenancy.KeyRecord, error) {
 	if err != nil {
 		return nil, err
 	}
-	return operatorRecord(id, hash, "operator", tenancy.EveryFunction()), nil
+	return operatorRecord(id, hash, "operator", tenancy.EveryPermission()), nil
 }
 
-func operatorRecord(id string, hash tenancy.SecretHash, name string, allowed tenancy.FunctionSet) *tenancy.KeyRecord {
+func operatorRecord(id string, hash tenancy.SecretHash, name string, allowed tenancy.PermissionSet) *tenancy.KeyRecord {
 	return &tenancy.KeyRecord{
 		ID: id, SecretSHA256: hash, Name: name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
 		AllowedFunctions: allowed, AuthVersion: 1,

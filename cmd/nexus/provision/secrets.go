@@ -87,11 +87,11 @@ func RenewSecrets(dir string, life time.Duration) error {
 
 // SecretsKeys returns the records of the API keys in a directory of secrets: the operator's, then that for metrics if it is there.
 func SecretsKeys(dir string) ([]*tenancy.KeyRecord, error) {
-	operator, err := readKeyRecord(filepath.Join(dir, FileOperatorKey), "operator", tenancy.EveryFunction())
+	operator, err := readKeyRecord(filepath.Join(dir, FileOperatorKey), "operator", tenancy.EveryPermission())
 	if err != nil {
 		return nil, err
 	}
-	monitoring, err := tenancy.OnlyFunctions(tenancy.FunctionHealthRead.Name(), tenancy.FunctionMetricsRead.Name())
+	monitoring, err := tenancy.OnlyPermissions(tenancy.PermissionHealthRead.Name(), tenancy.PermissionMetricsRead.Name())
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +107,7 @@ func SecretsKeys(dir string) ([]*tenancy.KeyRecord, error) {
 	}
 }
 
-func readKeyRecord(path, name string, allowed tenancy.FunctionSet) (*tenancy.KeyRecord, error) {
+func readKeyRecord(path, name string, allowed tenancy.PermissionSet) (*tenancy.KeyRecord, error) {
 	text, err := ReadKey(path)
 	if err != nil {
 		return nil, err

@@ -82,7 +82,7 @@ func (p *Pair) restartJournal(next State) error {
 
 // Load builds the version that records has, whose stamp is given. It calls pause between reads. The error is ErrNoImage, or wraps
 // graph.ErrImage if the files were of no use and are removed, or is one that a load from the records would have too.
-func (p *Pair) Load(records graph.Reader, stamp graph.Stamp, limit graph.ImageLimit, pause func()) (*graph.Graph, error) {
+func (p *Pair) Load(records graph.Reader, stamp graph.VersionID, limit graph.ImageLimit, pause func()) (*graph.Graph, error) {
 	opened, err := p.open(stamp)
 	if err != nil {
 		return nil, err
@@ -111,7 +111,7 @@ type openFiles struct {
 	pause   func()
 }
 
-func (p *Pair) open(stamp graph.Stamp) (*openFiles, error) {
+func (p *Pair) open(stamp graph.VersionID) (*openFiles, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	err := p.flush()

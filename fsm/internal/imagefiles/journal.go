@@ -29,12 +29,12 @@ const (
 
 func (e entry) word(i int) uint64 { return binary.LittleEndian.Uint64(e[8*i:]) }
 
-func (e entry) base() graph.Stamp {
-	return graph.Stamp{Term: e.word(wordBaseTerm), Sequence: e.word(wordBaseSequence)}
+func (e entry) base() graph.VersionID {
+	return graph.VersionID{Term: e.word(wordBaseTerm), Sequence: e.word(wordBaseSequence)}
 }
 
-func (e entry) stamp() graph.Stamp {
-	return graph.Stamp{Term: e.word(wordTerm), Sequence: e.word(wordSequence)}
+func (e entry) stamp() graph.VersionID {
+	return graph.VersionID{Term: e.word(wordTerm), Sequence: e.word(wordSequence)}
 }
 
 func (e entry) checksum(name string) uint64 { return xxhash.Sum64String(name) ^ xxhash.Sum64(e[8:]) }

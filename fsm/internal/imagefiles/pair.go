@@ -51,7 +51,7 @@ type State struct {
 	Image                    graph.Meta
 	ImageBytes, JournalBytes int64
 	// Last is the stamp at which the journal ends, and Operations their number in it.
-	Last       graph.Stamp
+	Last       graph.VersionID
 	Operations uint64
 	// Writing says that a new image is being written.
 	Writing bool

@@ -24,7 +24,7 @@ func (*counter) Over() {}
 // graph with hubs, loops and parallel relationships.
 func TestCycles_GiveTheSameRowsWithIntersections(t *testing.T) {
 	random := rand.New(rand.NewPCG(4, 9))
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{})
 	const nodes = 150
 	for i := range nodes {
 		if _, err := d.CreateNode([][]string{{"A"}, {"A", "B"}}[i%2], nil); err != nil {

@@ -96,7 +96,7 @@ func readWithin(t require, most time.Duration, g *graph.Graph, query string, rul
 
 func write(t require, g *graph.Graph, query string) *graph.Graph {
 	t.Helper()
-	d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+	d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
 	if _, err := exec.Run(context.Background(), prepare(t, query), &exec.Plans{}, g, d, exec.Inputs{}, &rows{}); err != nil {
 		t.Fatalf("%s: %v", query, err)
 	}
@@ -110,7 +110,7 @@ func write(t require, g *graph.Graph, query string) *graph.Graph {
 // randomGraph draws a small graph with the labels A, B and C, the types R and S, and the properties x and y with few
 // different values.
 func randomGraph(t *rapid.T) *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	nodes := rapid.IntRange(1, 8).Draw(t, "nodes")
 	for range nodes {
 		labels := rapid.SliceOfNDistinct(rapid.SampledFrom([]string{"A", "B", "C"}), 0, 2, rapid.ID[string]).Draw(t, "labels")
@@ -278,7 +278,7 @@ func withIndexes(t require, g *graph.Graph) *graph.Graph {
 		"CREATE CONSTRAINT FOR ()-[r:S]-() REQUIRE r.y IS NOT NULL", "CREATE CONSTRAINT FOR (n:C) REQUIRE (n.x, n.y) IS NODE KEY",
 		"CREATE CONSTRAINT FOR ()-[r:R]-() REQUIRE (r.x, r.y) IS RELATIONSHIP KEY", "CREATE CONSTRAINT FOR (n:C) REQUIRE n.y IS UNIQUE",
 	} {
-		d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+		d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
 		if _, err := exec.Run(context.Background(), prepare(t, text), &exec.Plans{}, g, d, exec.Inputs{}, &rows{}); err == nil {
 			g = d.Graph()
 		}

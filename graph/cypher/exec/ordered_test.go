@@ -35,7 +35,7 @@ func orderedProperties(t *rapid.T) *value.Map {
 
 // orderedGraph has nodes and relationships with properties of any kind.
 func orderedGraph(t *rapid.T) *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	nodes := rapid.IntRange(1, 14).Draw(t, "nodes")
 	for range nodes {
 		labels := rapid.SampledFrom([][]string{{"A"}, {"B"}, {"A", "B"}, {"C"}, nil}).Draw(t, "labels")

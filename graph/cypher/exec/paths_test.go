@@ -137,7 +137,7 @@ func BenchmarkSelector(b *testing.B) {
 	const nodes = 1_000_000
 	random := rand.New(rand.NewPCG(1, 2))
 	g := write(b, graph.Empty(), "CREATE INDEX FOR (n:N) ON (n.i)")
-	d := graph.NewDraft(g, graph.Stamp{Term: 2, Sequence: 1}, graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt32})
+	d := graph.NewDraft(g, graph.VersionID{Term: 2, Sequence: 1}, graph.DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt32})
 	for i := range 4 * nodes {
 		var err error
 		if i < nodes {

@@ -14,7 +14,7 @@ import (
 // the same.
 func lopsided(t *testing.T, many, few string) *graph.Graph {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for i := range 40 {
 		label := many
 		if i < 4 {
@@ -63,7 +63,7 @@ func TestPlans_AreKeptForEveryDatabase(t *testing.T) {
 		t.Fatal(err)
 	}
 	grown := func(g *graph.Graph, n int) *graph.Graph {
-		d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+		d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
 		for range n {
 			if _, err := d.CreateNode([]string{"A"}, nil); err != nil {
 				t.Fatal(err)

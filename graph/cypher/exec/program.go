@@ -77,7 +77,7 @@ func RunWith(
 		defer in.Pacer.Over()
 	}
 	s := statements.Get().(*statement)
-	if in.Transactions == nil { // a batch of transactions runs in a lane, which may still look at it after a cancellation
+	if in.Transactions == nil { // a batch of transactions runs in a write queue, which may still look at it after a cancellation
 		defer s.release()
 	}
 	s.inputs = in

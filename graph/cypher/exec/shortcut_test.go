@@ -55,7 +55,7 @@ var palettes = [][]value.Value{
 
 // stretches returns a graph in which each of three segments has some nodes with the label A and its own palettes.
 func stretches(t *testing.T, random *rand.Rand) *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	for _, every := range []int{8, pick(random, 16, 100), 16} {
 		x, y := pick(random, palettes[:6]...), pick(random, palettes...)
 		for i := range graph.SegmentSize {
@@ -178,13 +178,13 @@ func TestShortcuts_LeaveReadSetsAsTheyAre(t *testing.T) {
 	var later []*graph.Graph
 	for _, id := range []string{"0", "50", "99"} {
 		for _, change := range []string{"SET a.x = 2", "SET a.y = 2", "SET r.x = 2", "SET a:B", "REMOVE a:A", "DELETE r", "CREATE ()", "CREATE (a)-[:R]->()", "CREATE (a)<-[:S]-()"} {
-			later = append(later, write(t, g, "MATCH (a)-[r]->() WHERE id(a) = "+id+" "+change).Advanced(graph.Stamp{Term: 2}, 0, 0))
+			later = append(later, write(t, g, "MATCH (a)-[r]->() WHERE id(a) = "+id+" "+change).Advanced(graph.VersionID{Term: 2}, 0, 0))
 		}
 	}
 	for _, text := range withShortcuts {
 		var sets []*graph.ReadSet
 		for _, rules := range []plan.Rules{plan.AllRules, plan.AllRules &^ shortcuts} {
-			d := graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: 2}, graph.DraftLimits{})
+			d := graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 			sets = append(sets, d.Track())
 			if _, err := exec.RunWith(t.Context(), prepare(t, text), &exec.Plans{}, d.View(), d, exec.Inputs{}, &rows{}, rules); err != nil {
 				t.Fatal(err)

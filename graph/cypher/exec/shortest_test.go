@@ -78,7 +78,7 @@ func TestShortestPath_FindsItsOtherEnd(t *testing.T) {
 
 // sparseGraph is a graph small enough to list all its paths.
 func sparseGraph(t *rapid.T) *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	const nodes = 9
 	for i := range nodes {
 		x := value.Int(int64(i%4 + 1))

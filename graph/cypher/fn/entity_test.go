@@ -17,7 +17,7 @@ type pair struct {
 
 func newPair(t *testing.T) pair {
 	t.Helper()
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	check := func(err error) {
 		if err != nil {
 			t.Helper()

@@ -19,7 +19,7 @@ type SchemaGraphCounts func(describe.Pattern) *value.Map
 func YieldSchemaGraph(c *Context, found *describe.Description, counts SchemaGraphCounts, yield func([]value.Value) error) error {
 	permitted := c.CheckSchemaAccess() == nil
 	meta := c.Graph.Meta()
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
 	draft.UseIDs(meta.NextNode, meta.NextRelationship)
 	byLabel := map[string]graph.NodeID{}
 	var nodes, relationships []value.Value

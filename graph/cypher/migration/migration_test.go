@@ -81,7 +81,7 @@ func send(t *testing.T, g *graph.Graph, list string, o Options) (*graph.Graph, s
 				return g, strings.Join(ran[:len(ran)-1], ",")
 			}
 		}
-		d := graph.NewDraft(g, graph.Stamp{Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
+		d := graph.NewDraft(g, graph.VersionID{Sequence: g.Stamp().Sequence + 1}, graph.DraftLimits{})
 		label, known := g.Label(MarkerLabel)
 		for nodes := g.NodesWithLabel(label); known && work.Statement == nil; {
 			id, more := nodes.Next()
@@ -168,7 +168,7 @@ func TestRecord_OfTheLargestListFits(t *testing.T) {
 }
 
 func TestExpect_RefusesASecondImportBesideThePartOfTheFirst(t *testing.T) {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{})
 	expect := func() error {
 		return Expect(d.Graph(), hashOf(nil), func(name, text string) error { return graph.SetState(d, name, text) })
 	}
@@ -182,7 +182,7 @@ func TestExpect_RefusesASecondImportBesideThePartOfTheFirst(t *testing.T) {
 
 // withMarkers returns a database from words such as "a=1,2:1", a marker with one applied statement. Any other word is a node of data.
 func withMarkers(t *testing.T, markers string) *graph.Graph {
-	d := graph.NewDraft(graph.Empty(), graph.Stamp{Sequence: 1}, graph.DraftLimits{})
+	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, graph.DraftLimits{})
 	for text := range strings.FieldsSeq(markers) {
 		var labels []string
 		var properties value.MapBuilder

@@ -111,7 +111,7 @@ func (s *realSession) run(
 	if !prepared.writes {
 		return rows.outcome(prepared.run(ctx, s.current, nil, options, rows))
 	}
-	stamp := graph.Stamp{Term: 1, Sequence: s.current.Stamp().Sequence + 1}
+	stamp := graph.VersionID{Term: 1, Sequence: s.current.Stamp().Sequence + 1}
 	draft := graph.NewDraft(s.current, stamp, graph.DraftLimits{})
 	if err = prepared.run(ctx, s.current, draft, options, rows); err == nil {
 		err = s.advance(draft)

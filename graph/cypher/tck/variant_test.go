@@ -67,7 +67,7 @@ func (s *variantSession) run(text string, parameters map[string]value.Value, pro
 
 // index creates the missing indexes.
 func (s *variantSession) index() error {
-	stamp := graph.Stamp{Term: 1, Sequence: s.current.Stamp().Sequence + 1}
+	stamp := graph.VersionID{Term: 1, Sequence: s.current.Stamp().Sequence + 1}
 	draft := graph.NewDraft(s.current, stamp, graph.DraftLimits{})
 	for _, label := range s.current.LabelNames() {
 		for _, key := range s.current.PropertyKeyNames() {

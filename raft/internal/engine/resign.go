@@ -6,7 +6,7 @@ import "time"
 // disk, while other goroutines keep it in office with heartbeats. So it resigns outside the library. It sends no more appends,
 // and the others elect a leader as after a crash. Once the write returns, the library finds its lease expired and steps down.
 
-// Resign ends this node's leadership of a term. That is final, because lanes must not open twice in one term (R2). There must be
+// Resign ends this node's leadership of a term. That is final, because write queues must not open twice in one term (R2). There must be
 // other voters, or the lease would never expire.
 func (e *Engine) Resign(term uint64) { e.resigned.Store(term) }
 

@@ -32,7 +32,7 @@ func mapOf(t testing.TB, set parameters) *value.Map {
 
 // inMemory builds a dataset as a graph of this process.
 func inMemory(t testing.TB, d *dataset) *graph.Graph {
-	draft := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 30, MaxBytes: 1 << 40})
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 30, MaxBytes: 1 << 40})
 	first, nodes := map[*table]int{}, 0
 	for _, table := range d.tables {
 		first[table] = nodes
@@ -56,7 +56,7 @@ func inMemory(t testing.TB, d *dataset) *graph.Graph {
 	}
 	g := draft.Graph()
 	for i, statement := range d.schema() {
-		draft = graph.NewDraft(g, graph.Stamp{Term: 1, Sequence: uint64(2 + i)}, graph.DraftLimits{})
+		draft = graph.NewDraft(g, graph.VersionID{Term: 1, Sequence: uint64(2 + i)}, graph.DraftLimits{})
 		must(cypher.Write(t.Context(), must(cypher.Prepare(statement))(t), draft, cypher.Options{}, &sink{}))(t)
 		g = must(graph.BuildAll(draft.Graph()))(t)
 	}

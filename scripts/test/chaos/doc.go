@@ -8,7 +8,7 @@
 //	  Counts             many writers through all nodes; strong counts and digests are the same on each
 //	  Merge              many clients merge overlapping entities: no duplicates, and no client has to retry
 //	  Northwind          a real data set, loaded through a follower and compared with its CSV files
-//	  Lanes              a long write in one database does not block writes in others
+//	  Write queues              a long write in one database does not block writes in others
 //	  Hostile            expensive queries of one tenant do not slow down another's point reads
 //	  Agents             how much longer a tool call takes than the same query over /cypher, on a follower
 //	  Idle               the CPU time of an idle cluster

@@ -57,7 +57,7 @@ func TestIndexBuild(t *testing.T) {
 	t.Logf("an index over %d nodes: response after %v, online on all nodes after %v", nodes, asked.Round(time.Millisecond), built.Round(time.Millisecond))
 	for i, who := range []string{"the same database", "another tenant"} {
 		t.Logf("writers of %s: before %s; during the build %s", who, before[i], meanwhile[i])
-		if cluster.Full() && meanwhile[i].p99 > indexFactor*max(before[i].p99, laneFloor) {
+		if cluster.Full() && meanwhile[i].p99 > indexFactor*max(before[i].p99, writeQueueFloor) {
 			t.Errorf("writers of %s: p99 %v during the build, want at most %d × %v", who, meanwhile[i].p99, indexFactor, before[i].p99)
 		}
 	}

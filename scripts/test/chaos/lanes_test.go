@@ -14,22 +14,22 @@ import (
 )
 
 const (
-	laneFactor = 2 // limits the p99 of single creates alongside a long write elsewhere, relative to alone
-	heavyQuery = "UNWIND range(1, $n) AS a UNWIND range(1, 1000) AS b WITH sum(a * b % 7) AS s CREATE (:Heavy {s: s})"
-	// laneFloor is the shortest p99 that is compared; below it, scheduling on a busy core decides.
-	laneFloor = 5 * time.Millisecond
+	writeQueueFactor = 2 // limits the p99 of single creates alongside a long write elsewhere, relative to alone
+	heavyQuery       = "UNWIND range(1, $n) AS a UNWIND range(1, 1000) AS b WITH sum(a * b % 7) AS s CREATE (:Heavy {s: s})"
+	// writeQueueFloor is the shortest p99 that is compared; below it, scheduling on a busy core decides.
+	writeQueueFloor = 5 * time.Millisecond
 )
 
-// checkLanes measures single creates alone, and alongside a long write of another tenant and in another database of the
+// checkWriteQueues measures single creates alone, and alongside a long write of another tenant and in another database of the
 // tenant.
-func checkLanes(t *testing.T, c *cluster.Cluster) {
+func checkWriteQueues(t *testing.T, c *cluster.Cluster) {
 	ctx := cluster.Within(t, 3*time.Minute)
-	if err := lanes(ctx, t.Logf, c, "lanes", time.Duration(cluster.Size(1, 5))*time.Second); err != nil {
+	if err := writeQueues(ctx, t.Logf, c, "lanes", time.Duration(cluster.Size(1, 5))*time.Second); err != nil {
 		t.Error(err)
 	}
 }
 
-func lanes(ctx context.Context, logf func(string, ...any), c *cluster.Cluster, name string, heavyFor time.Duration) error {
+func writeQueues(ctx context.Context, logf func(string, ...any), c *cluster.Cluster, name string, heavyFor time.Duration) error {
 	leader, err := c.Leader(ctx)
 	if err != nil {
 		return err
@@ -69,8 +69,8 @@ func lanes(ctx context.Context, logf func(string, ...any), c *cluster.Cluster, n
 		if loaded.longest > took/2 {
 			return violation("alongside %s of %v a single create took %v: it waited for the long write", other.name, took, loaded.longest)
 		}
-		if cluster.Full() && loaded.p99 > laneFactor*max(alone.p99, laneFloor) { // quick runs share the machine with other tests
-			return violation("alongside %s: p99 of single creates %v, want at most %d × %v", other.name, loaded.p99, laneFactor, alone.p99)
+		if cluster.Full() && loaded.p99 > writeQueueFactor*max(alone.p99, writeQueueFloor) { // quick runs share the machine with other tests
+			return violation("alongside %s: p99 of single creates %v, want at most %d × %v", other.name, loaded.p99, writeQueueFactor, alone.p99)
 		}
 	}
 	return nil

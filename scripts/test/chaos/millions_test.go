@@ -74,7 +74,7 @@ func TestMillions(t *testing.T) {
 		if nodes, _ := agree(t, c, owner.ID); nodes != write.want {
 			t.Errorf("%s: got %d nodes, want %d", write.text, nodes, write.want)
 		}
-		if cluster.Full() && loaded.p99 > millionsFactor*max(alone.p99, laneFloor) {
+		if cluster.Full() && loaded.p99 > millionsFactor*max(alone.p99, writeQueueFloor) {
 			t.Errorf("p99 of single creates: %v, want at most %d × %v", loaded.p99, millionsFactor, alone.p99)
 		}
 	}

@@ -23,7 +23,7 @@ func TestProduct(t *testing.T) {
 		{"Counts", checkCounts},
 		{"Merge", checkMerge},
 		{"Northwind", checkNorthwind},
-		{"Lanes", checkLanes},
+		{"Lanes", checkWriteQueues},
 		{"Hostile", checkHostile},
 		{"Waves", checkWaves},
 		{"Agents", checkAgents},

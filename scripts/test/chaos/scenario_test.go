@@ -43,7 +43,7 @@ var scenarios = []scenario{
 	{"KeyAnswered", "a keyed write that would fail the second time is retried after its response", keyAnswered},
 	{"KeyInFlight", "two requests with the same key wait at the same time; the second run would fail", keyInFlight},
 	{"ConstraintAmongWrites", "a unique constraint is created while clients create duplicates", constraintAmongWrites},
-	{"LanesApart", "single creates alongside a long write of another tenant, and in another database", lanesApart},
+	{"LanesApart", "single creates alongside a long write of another tenant, and in another database", writeQueuesApart},
 	{"AllRestarted", "two tenants write the same ids and change what they wrote; all nodes stop and start from their stored data", allRestarted},
 	{"LeaderStalled", "the followers are paused until the leader steps down, with writes in flight that commit later", leaderStalled},
 	{"LeaderKilled", "the leader is killed under writes without keys through its followers", leaderKilled},
@@ -56,7 +56,7 @@ func checkScenarios(t *testing.T, c *cluster.Cluster) {
 	random := seed.Rand(t)
 	for _, s := range scenarios {
 		if s.name == "LanesApart" {
-			continue // the check Lanes does the same, and measures it
+			continue // the check Write queues does the same, and measures it
 		}
 		t.Run(s.name, func(t *testing.T) {
 			if err := runScenario(cluster.Within(t, 2*time.Minute), t, c, s, random, 0); err != nil {
@@ -274,6 +274,6 @@ func constraintAmongWrites(ctx context.Context, s *scenarioRun) error {
 	return nil
 }
 
-func lanesApart(ctx context.Context, s *scenarioRun) error {
-	return lanes(ctx, s.logf, s.c, s.name, 2*time.Second)
+func writeQueuesApart(ctx context.Context, s *scenarioRun) error {
+	return writeQueues(ctx, s.logf, s.c, s.name, 2*time.Second)
 }

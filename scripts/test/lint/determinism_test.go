@@ -19,8 +19,8 @@ var deterministic = []string{"fsm", "graph", "graph/fulltext", "graph/store", "g
 // exceptions holds the exceptions to LAW 4: the package, what it uses, in which function ("" = any), and why that is
 // harmless.
 var exceptions = []struct{ pkg, what, function, reason string }{
-	{"fsm", "time.Now", "(*Machine).publish", "only Machine.Time reads it"},
-	{"fsm", "time.Since", "(*Machine).Time", "it serves requests, and Apply does not call it"},
+	{"fsm", "time.Now", "(*StateMachine).publish", "only StateMachine.Time reads it"},
+	{"fsm", "time.Since", "(*StateMachine).Time", "it serves requests, and Apply does not call it"},
 	{"fsm", "time.Now", "(*Indexer).BuildIndexes", turnsOnly},
 	{"fsm", "time.Since", "(*Indexer).BuildIndexes", turnsOnly},
 	{"fsm", "time.Now", "(*Indexer).buildIndexes", "it measures the time to bill; Apply never calls it"},
@@ -36,7 +36,7 @@ var exceptions = []struct{ pkg, what, function, reason string }{
 	{"graph/store", "time.After", "pause", compactionOnly},
 	{"graph/store", "crypto/rand", "gapAfter", compactionOnly},
 	{"graph/store", "go statement", "(*Store).splitSoon", compactionOnly},
-	{"fsm", "go statement", "(*Residency).joinLoad", "it runs a reader's load, which is concurrent with Apply; Apply never calls it"},
+	{"fsm", "go statement", "(*GraphCache).joinLoad", "it runs a reader's load, which is concurrent with Apply; Apply never calls it"},
 	{"fsm", "range over a map", "(*Cache).flushChanged", "it decides the order in which local files are written; Apply never calls it"},
 	{"graph", "range over a map", "(*Column).prune", "a reader removes cached cells, in any order; Apply never calls it"},
 	{"fsm", "range over a map", "(*Expiries).Paused", "it serves metrics and the doctor; Apply never calls it"},

@@ -18,7 +18,7 @@ var largeTypes = map[string]int{
 	"api/admission/meter.Meter":  70,
 	"api/transfer/source.table":  110,
 	"cmd/nexus/cli.program":      170,
-	"fsm.Machine":                135,
+	"fsm.StateMachine":           135,
 	"graph.Draft":                80,
 	"graph.Graph":                135,
 	"graph.mutation":             85,

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// wholeDatabaseMethods are the methods of fsm.Machine that return the data, totals or state of a whole database, with their numbers of arguments.
+// wholeDatabaseMethods are the methods of fsm.StateMachine that return the data, totals or state of a whole database, with their numbers of arguments.
 var wholeDatabaseMethods = map[string]int{"Pin": 3, "Writable": 4, "Meta": 2, "DatabaseState": 1, "Events": 4, "IdempotencyRecord": 2}
 
 // closedToDataRoles has the directories and files that may call them, and what keeps a caller with a data role from there.

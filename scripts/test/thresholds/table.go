@@ -26,8 +26,8 @@ var Table = []Threshold{
 
 	// Parts and batches.
 	{"graph/eventstore.go", "maxBundleBytes", 100, "the events of a write go on in another bundle"},
-	{"api/txn/writequeue/lanes.go", "maxBatchJobs", 2, "a lane begins another batch"},
-	{"api/txn/writequeue/lanes.go", "maxBatchBytes", 4 << 10, "a lane begins another batch"},
+	{"api/txn/writequeue/set.go", "maxBatchJobs", 2, "a lane begins another batch"},
+	{"api/txn/writequeue/set.go", "maxBatchBytes", 4 << 10, "a lane begins another batch"},
 	{"raft/proposer/proposer.go", "maxEntryCommands", 2, "another log entry begins"},
 	{"fsm/apply.go", "maxBatchBytes", 2 << 10, "the store's batch is committed"},
 	{"fsm/ahead.go", "minAheadBytes", 1, "a follower looks for writes to compute ahead"},

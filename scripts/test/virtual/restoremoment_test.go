@@ -91,7 +91,7 @@ func TestRestore_ToAMomentRemembersTheNamesThatWereTakenLater(t *testing.T) {
 }
 
 // restoredAt returns the state with which a cluster begins that is restored up to an entry.
-func restoredAt(t *testing.T, backup, archive string, index uint64) *fsm.Machine {
+func restoredAt(t *testing.T, backup, archive string, index uint64) *fsm.StateMachine {
 	image, err := restore.Open(t.Context(), restore.Source{Path: backup, Archive: archive, Index: index, Progress: func(_, _ uint64) {}}, t.TempDir())
 	check(t, err)
 	defer image.Close()
@@ -100,5 +100,5 @@ func restoredAt(t *testing.T, backup, archive string, index uint64) *fsm.Machine
 	check(t, err)
 	seeded := succeeded(restore.Open(t.Context(), restore.Source{Path: filepath.Join(dir, "n1"), Progress: func(_, _ uint64) {}}, t.TempDir()))
 	t.Cleanup(func() { check(t, seeded.Close()) })
-	return seeded.Machine
+	return seeded.StateMachine
 }

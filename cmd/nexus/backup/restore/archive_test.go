@@ -42,7 +42,7 @@ func newTestTarget(t *testing.T) *testTarget {
 	g.addTenants(1)
 	g.backup = storage.Backup{History: g.log.History, Time: g.now, Index: g.machine.Applied()}
 	mustSucceed(t, g.log.Store.Put(t.Context(), g.backup.Name(), func(out io.Writer) error {
-		return backup.Write(out, g.machine.Machine, tenancy.ID{}, func() time.Time { return g.now })
+		return backup.Write(out, g.machine.StateMachine, tenancy.ID{}, func() time.Time { return g.now })
 	}))
 	for range 3 {
 		g.now = g.now.Add(time.Second)

@@ -42,7 +42,7 @@ func newTestClusterAhead(t *testing.T, ahead time.Duration) *testCluster {
 	c.apply(&command.TermStart{Header: c.header(), NodeID: "n1"}, &command.ClusterInit{
 		Header: c.header(), ClusterID: "6f1d8f3e-0000-4000-8000-000000000001", FeatureLevel: command.FeatureLevel,
 		OperatorKey: tenancy.KeyRecord{ID: key.ID, SecretSHA256: key.SecretHash, Name: "operator", Role: tenancy.RoleOperator,
-			Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryFunction(), AuthVersion: 1},
+			Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryPermission(), AuthVersion: 1},
 	})
 	c.now = c.now.Add(-ahead)
 	return c
@@ -78,7 +78,7 @@ func (c *testCluster) addTenants(count int) {
 func (c *testCluster) backUp(folder string) string {
 	c.now = c.now.Add(time.Second)
 	var stream bytes.Buffer
-	mustSucceed(c.t, backup.Write(&stream, c.machine.Machine, tenancy.ID{}, func() time.Time { return c.now }))
+	mustSucceed(c.t, backup.Write(&stream, c.machine.StateMachine, tenancy.ID{}, func() time.Time { return c.now }))
 	r, err := backup.NewReader(&stream)
 	mustSucceed(c.t, err)
 	base, err := Vault{}.Base(folder)

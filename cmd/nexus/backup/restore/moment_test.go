@@ -74,7 +74,7 @@ func (c *clockedCluster) run(steps string) (moment time.Time, orders int) {
 		case "backup":
 			b := storage.Backup{History: c.log.History, Time: c.clock(), Index: c.machine.Applied()}
 			mustSucceed(c.t, c.log.Store.Put(c.t.Context(), b.Name(), func(out io.Writer) error {
-				return backup.Write(out, c.machine.Machine, tenancy.ID{}, c.clock)
+				return backup.Write(out, c.machine.StateMachine, tenancy.ID{}, c.clock)
 			}))
 		case "clock":
 			c.ahead = length

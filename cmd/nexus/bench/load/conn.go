@@ -34,7 +34,7 @@ type Conn interface {
 	Close() error
 }
 
-// Endpoint is a door of a node, and who asks there.
+// Endpoint is a frontend of a node, and who asks there.
 type Endpoint struct {
 	Address string      // host:port
 	TLS     *tls.Config // nil for none

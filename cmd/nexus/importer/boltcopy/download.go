@@ -60,8 +60,8 @@ type Download struct {
 	Path string
 	// Resumed is set if an earlier run began it.
 	Resumed bool
-	// Told, if set, is called after each page.
-	Told func(Progress)
+	// Report, if set, is called after each page.
+	Report func(Progress)
 
 	file     *os.File
 	out      *bufio.Writer

@@ -114,8 +114,8 @@ func (d *Download) readPage(ctx context.Context, s *Source, query string, first,
 	if err != nil {
 		return err
 	}
-	if d.Next = last + 1; d.Told != nil {
-		d.Told(d.Progress)
+	if d.Next = last + 1; d.Report != nil {
+		d.Report(d.Progress)
 	}
 	if time.Since(d.saved) < saveEvery {
 		return nil

@@ -140,7 +140,7 @@ func (t *trialGraph) create(ctx context.Context, statement string) error {
 		return err
 	}
 	t.versions++
-	draft := graph.NewDraft(t.graph, graph.Stamp{Term: 1, Sequence: t.versions}, graph.DraftLimits{})
+	draft := graph.NewDraft(t.graph, graph.VersionID{Term: 1, Sequence: t.versions}, graph.DraftLimits{})
 	if _, err := cypher.Write(ctx, query, draft, cypher.Options{}, t); err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ type Config struct {
 	Dir      string
 	Files    files.System
 	Deadline time.Duration
-	Machine  *fsm.Machine
+	Machine  *fsm.StateMachine
 	// Unarchived names the setting of an archive that lacks entries up to an index, or returns "".
 	Unarchived func(index uint64) string
 	Logger     *slog.Logger

@@ -33,7 +33,7 @@ func NewSpace(disk *reserve.Reserve, logger *slog.Logger) *Space {
 }
 
 // Attach must be called once the machine is open, before Run.
-func (s *Space) Attach(machine *fsm.Machine) { s.reclaimer.Store(machine.Reclaimer()) }
+func (s *Space) Attach(machine *fsm.StateMachine) { s.reclaimer.Store(machine.Reclaimer()) }
 
 // Room is the store's option of that name.
 func (s *Space) Room() bool {

@@ -149,7 +149,7 @@ func load(t *testing.T, statements []string) *database {
 }
 
 func (d *database) draft() *graph.Draft {
-	return graph.NewDraft(d.graph, graph.Stamp{Term: 1, Sequence: d.graph.Stamp().Sequence + 1}, graph.DraftLimits{})
+	return graph.NewDraft(d.graph, graph.VersionID{Term: 1, Sequence: d.graph.Stamp().Sequence + 1}, graph.DraftLimits{})
 }
 
 func (d *database) prepare(text string) *cypher.Query {

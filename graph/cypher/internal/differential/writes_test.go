@@ -85,7 +85,7 @@ func (l lockSet) Want(key graph.LockKey) { l[key] = true }
 
 // effect describes all that a statement has done, and checks that a follower gets the same graph.
 func (d *database) effect(text string, rules plan.Rules) (effect string, operations int) {
-	draft, locks, rows := graph.NewDraft(d.graph, graph.Stamp{Term: 2}, graph.DraftLimits{}), lockSet{}, &table{}
+	draft, locks, rows := graph.NewDraft(d.graph, graph.VersionID{Term: 2}, graph.DraftLimits{}), lockSet{}, &table{}
 	draft.ReportLocks(locks)
 	summary, err := cypher.Write(d.t.Context(), d.prepare(text), draft, cypher.Options{Basis: &plan.Basis{Rules: rules}}, rows)
 	if err != nil {
@@ -133,7 +133,7 @@ func TestSet_RunsRowByRowAndFromLeftToRight(t *testing.T) {
 		"UNWIND range(1, 4) AS i CREATE (:A {id: i, u: i, x: 10 * i})", "MATCH (a), (b) WHERE b.id = a.id % 4 + 1 CREATE (a)-[:R {p: a.id}]->(b)",
 	})
 	graphAfter := func(text string) string {
-		draft := graph.NewDraft(d.graph, graph.Stamp{Term: 2}, graph.DraftLimits{})
+		draft := graph.NewDraft(d.graph, graph.VersionID{Term: 2}, graph.DraftLimits{})
 		if _, err := cypher.Write(t.Context(), d.prepare(text), draft, cypher.Options{}, &table{}); err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}

@@ -17,10 +17,10 @@ const smallRule = "thresholds"
 
 // table is ordered by rule. Each comment describes the bug, and the situation in which it does harm.
 //
-// Two likely mistakes have no row. A lane cannot refuse by an outdated quota, because lanes never refuse by quota (docs/decisions/replication.md).
-// A constraint cannot be validated before its place in the lane, because it is a member of a batch like any other write.
+// Two likely mistakes have no row. A write queue cannot refuse by an outdated quota, because write queues never refuse by quota (docs/decisions/replication.md).
+// A constraint cannot be validated before its place in the write queue, because it is a member of a batch like any other write.
 var table = []row{
-	// Lanes and reads open with the election, not with the machine's own TermStart. Trigger: a new leader's first read with its apply
+	// Write queues and reads open with the election, not with the machine's own TermStart. Trigger: a new leader's first read with its apply
 	// behind.
 	{"term-start-skipped", "R1", "./raft", "TestLeadership_WaitsForItsOwnMachine"},
 	// The library's VerifyLeader in place of our round among voters. Trigger: a learner present, the other voters cut off.
@@ -45,16 +45,16 @@ var table = []row{
 	{"raft-applied-index", "R4", "./raft", "TestRead_IndexIsTheCommitIndexNotTheLeadersApplied"},
 	// A read joins a shared call that is sent already. Trigger: a read arrives while a call is under way.
 	{"join-sent-round", "R4", "./raft/round", "TestGroup_ServesOnlyThoseWhoArrivedBeforeItWasSent"},
-	// All databases share one lane. Trigger: one tenant's write runs long; another tenant, and another database, write.
+	// All databases share one write queue. Trigger: one tenant's write runs long; another tenant, and another database, write.
 	{"one-global-lane", "R7", "./api", "TestScenario_LanesDoNotWaitForEachOther"},
 	// Apply does not look at a command's base. Trigger: two databases of a tenant at its quota; a batch whose first write the other
 	// database's use makes Apply refuse.
 	{"base-check-skipped", "R8", "./fsm", "TestScenario_WhatStoodBehindARefusedWriteDoesNotLand"},
-	// A built version is installed by its stamp, without its database. Trigger: two lanes with different writes and the same sequence.
+	// A built version is installed by its stamp, without its database. Trigger: two write queues with different writes and the same sequence.
 	{"install-by-stamp", "R8", "./fsm", "TestRehearse_OfferIsInstalledOnlyInItsPlace"},
-	// A constraint is made beside the lane and takes no stamp. Trigger: it is applied between a batch's run and the batch's apply.
+	// A constraint is made beside the write queue and takes no stamp. Trigger: it is applied between a batch's run and the batch's apply.
 	{"ddl-beside-lane", "R8", "./api", "TestScenario_ConstraintTakesItsPlaceInTheLane"},
-	// A version that a lane built takes the place of one with an index that the node has finished meanwhile. Trigger: the build ends
+	// A version that a write queue built takes the place of one with an index that the node has finished meanwhile. Trigger: the build ends
 	// between a batch's run and its apply.
 	{"built-index-lost", "R8", "./fsm", "TestScenario_ABuiltIndexIsCarriedOver"},
 	// Apply takes a command of another term than its entry's. Trigger: a batch left in the proposer's queue, 503 given, the node elected
@@ -248,7 +248,7 @@ var table = []row{
 	{"never-evicted", "R21", "./fsm", "TestResidency_LeastRecentlyUsedGoFirst"},
 	// A tenant is evicted although somebody uses it. Trigger: it was pinned long ago, others are used since.
 	{"evict-pinned", "R21", "./fsm", "TestResidency_PinnedTenantStays"},
-	// Apply makes a cold database resident by a lane's offer. Trigger: evicted between rehearsal and apply.
+	// Apply makes a cold database resident by a write queue's offer. Trigger: evicted between rehearsal and apply.
 	{"install-cold", "R21", "./fsm", "TestApply_ColdTouchesTheStoreOnly"},
 	// The checkpoint is taken without a flush. Trigger: anything written since the last flush.
 	{"checkpoint-without-flush", "R23", "./fsm", "TestScenario_SnapshotHoldsWhatWasApplied"},
@@ -333,7 +333,7 @@ var table = []row{
 	{"meter-visits-all", "ledger", "./api/admission/meter", "TestRound_CostsNothingForIdleTenants"},
 	// A node that starts does not read what earlier processes spent. Trigger: kills between two reports.
 	{"meter-file-forgotten", "R30", "./api/admission/meter", "TestMeter_KillsLoseNothing"},
-	// What can write is not charged at the door. Trigger: one call of every door.
+	// What can write is not charged at the frontend. Trigger: one call of every frontend.
 	{"charge-skipped", "R13", "./api/rest", "TestLimits_EachDoorIsChargedOnce"},
 	// A listed name is dialled wherever it leads. Trigger: the name resolves to loopback or a private network.
 	{"load-address-unchecked", "LOAD CSV", "./api/query/loadcsv", "TestFetch_DialsOnlyAllowedAddresses"},

@@ -158,7 +158,7 @@ func (h *Host) environment(errorLog fmt.Stringer) node.Environment {
 				c.Cache.MinBytes, c.MemoryBudgetBytes = 4<<10, cmp.Or(h.Scale.BudgetBytes, c.MemoryBudgetBytes)
 			},
 			Raft:    h.overrideRaft,
-			Applier: func(m *fsm.Machine) raft.Machine { return observedMachine{m, h.site} },
+			Applier: func(m *fsm.StateMachine) raft.Machine { return observedMachine{m, h.site} },
 			Service: func(c *api.Config) {
 				c.DigestEvery, c.ScrubEvery, c.AuditHeadsEvery = 3*time.Second, time.Minute, 20*time.Second
 				c.IssuerTransport = &http.Transport{DialContext: h.dial, DisableKeepAlives: true}
@@ -258,7 +258,7 @@ func (h *Host) release() {
 
 // observedMachine notes the kinds of the commands that are applied.
 type observedMachine struct {
-	*fsm.Machine
+	*fsm.StateMachine
 	site *Site
 }
 
@@ -271,6 +271,6 @@ func (m observedMachine) ApplyBatch(entries []*hraft.Log) []any {
 			}
 		}
 	}
-	defer m.site.notePeaks(m.Machine.Registry)
-	return m.Machine.ApplyBatch(entries)
+	defer m.site.notePeaks(m.StateMachine.Registry)
+	return m.StateMachine.ApplyBatch(entries)
 }

@@ -12,7 +12,7 @@ import (
 // BenchmarkProject projects a random graph of 100 000 nodes and 2.5 million relationships.
 func BenchmarkProject(b *testing.B) {
 	const nodes, degree = 100_000, 25
-	draft, random := graph.NewDraft(graph.Empty(), graph.Stamp{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 22, MaxBytes: 1 << 30}), rand.New(rand.NewPCG(1, 2))
+	draft, random := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{MaxOperations: 1 << 22, MaxBytes: 1 << 30}), rand.New(rand.NewPCG(1, 2))
 	for i := range nodes * (1 + degree) {
 		var err error
 		if i < nodes {

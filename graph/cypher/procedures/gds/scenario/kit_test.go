@@ -73,7 +73,7 @@ func (d *database) run(text string) (*table, error) {
 		_, err := cypher.Read(d.Context(), q, d.g, options, result)
 		return result, err
 	}
-	draft := graph.NewDraft(d.g, graph.Stamp{Term: 1, Sequence: d.g.Stamp().Sequence + 1}, graph.DraftLimits{})
+	draft := graph.NewDraft(d.g, graph.VersionID{Term: 1, Sequence: d.g.Stamp().Sequence + 1}, graph.DraftLimits{})
 	if _, err = cypher.Write(d.Context(), q, draft, options, result); err == nil {
 		d.g, err = graph.BuildAll(draft.Graph())
 	}

@@ -19,11 +19,11 @@ func TestLanes_WhatWaitsIsBounded(t *testing.T) {
 	p := r.place("ann")
 	_, release := r.hold(p, "CREATE (:Hub)")
 	defer release()
-	waiting := make([]*laneWrite, maxQueue)
+	waiting := make([]*writeQueueWrite, maxQueue)
 	for i := range waiting {
 		waiting[i] = r.start(p, r.job("MERGE (:One)", ""))
 	}
-	apitest.WaitFor(t, "a full queue", func() bool { return r.lanes.Queued(p) == maxQueue })
+	apitest.WaitFor(t, "a full queue", func() bool { return r.writeQueues.Queued(p) == maxQueue })
 	more := r.start(p, r.job("CREATE (:Two)", ""))
 	<-more.done
 	if !errors.Is(more.err, writequeue.ErrQueueFull) {
@@ -49,32 +49,32 @@ func TestLanes_WhatLeavesTheQueueDidNotHappen(t *testing.T) {
 	ctx, leave := context.WithCancel(t.Context())
 	left := make(chan error, 1)
 	go func() {
-		_, err := r.lanes.Run(ctx, r.term, p, r.job("CREATE (:Left)", "").Job)
+		_, err := r.writeQueues.Run(ctx, r.term, p, r.job("CREATE (:Left)", "").Job)
 		left <- err
 	}()
-	apitest.WaitFor(t, "it waits", func() bool { return r.lanes.Queued(p) == 1 })
+	apitest.WaitFor(t, "it waits", func() bool { return r.writeQueues.Queued(p) == 1 })
 	leave()
 	if err := <-left; !errors.Is(err, writequeue.ErrExpired) {
 		t.Errorf("whose caller left: %v", err)
 	}
 	queued := r.start(p, r.job("CREATE (:Queued)", "key"))
-	apitest.WaitFor(t, "another waits", func() bool { return r.lanes.Queued(p) == 1 })
-	if r.lanes.Open(r.term); r.lanes.Queued(p) != 1 {
+	apitest.WaitFor(t, "another waits", func() bool { return r.writeQueues.Queued(p) == 1 })
+	if r.writeQueues.Open(r.term); r.writeQueues.Queued(p) != 1 {
 		t.Error("told again of its own term, a lane forgot what waits")
 	}
-	r.lanes.Close()
+	r.writeQueues.Close()
 	if <-queued.done; !errors.Is(queued.err, leader.ErrNotTaken) {
 		t.Errorf("at the end of the term: %v", queued.err)
 	}
-	if _, err := r.lanes.Run(t.Context(), r.term, p, r.job("CREATE (:Late)", "").Job); !errors.Is(err, leader.ErrNotTaken) {
+	if _, err := r.writeQueues.Run(t.Context(), r.term, p, r.job("CREATE (:Late)", "").Job); !errors.Is(err, leader.ErrNotTaken) {
 		t.Errorf("after it: %v", err)
 	}
 	release()
 	if <-first.done; first.err != nil {
 		t.Errorf("what was in the log: %v", first.err)
 	}
-	r.lanes.Wait()
-	r.lanes.Open(r.term)
+	r.writeQueues.Wait()
+	r.writeQueues.Open(r.term)
 	if got := r.must(p, "MATCH (n) WITH count(n) AS n CREATE (:Last) RETURN n").rows(); got != "[1]" {
 		t.Errorf("%s nodes", got)
 	}
@@ -89,11 +89,11 @@ func TestLanes_AFullTenantCostsAsMuchAsItAsks(t *testing.T) {
 	r.limitNodes(p, 1)
 	_, release := r.hold(p, "CREATE (:Hub)")
 	defer release()
-	waiting := make([]*laneWrite, count)
+	waiting := make([]*writeQueueWrite, count)
 	for i := range waiting {
 		waiting[i] = r.start(p, r.job("CREATE (n) RETURN 1", ""))
 	}
-	apitest.WaitFor(t, "all to wait", func() bool { return r.lanes.Queued(p) == count })
+	apitest.WaitFor(t, "all to wait", func() bool { return r.writeQueues.Queued(p) == count })
 	release()
 	computed := 0
 	for _, w := range waiting {
@@ -118,12 +118,12 @@ func TestReserve_DoesNotWaitForTheBatchInFlight(t *testing.T) {
 	defer release()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	block, err := r.lanes.Reserve(ctx, r.term, p, graph.NodeEntity, 8)
+	block, err := r.writeQueues.Reserve(ctx, r.term, p, graph.NodeEntity, 8)
 	if err != nil {
 		t.Fatalf("a reservation behind a batch in flight: %v", err)
 	}
-	r.lanes.ReleaseIDs(r.term, p, [2]graph.Block{graph.NodeEntity: {First: block.First + 1, Count: 7}})
-	again, err := r.lanes.Reserve(ctx, r.term, p, graph.NodeEntity, 8)
+	r.writeQueues.ReleaseIDs(r.term, p, [2]graph.Block{graph.NodeEntity: {First: block.First + 1, Count: 7}})
+	again, err := r.writeQueues.Reserve(ctx, r.term, p, graph.NodeEntity, 8)
 	release()
 	<-write.done
 	if got := write.rows(); got != "[1]" || block.First != 2 || err != nil || again.First != 3 {

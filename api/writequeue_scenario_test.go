@@ -55,7 +55,7 @@ func TestScenario_ConstraintTakesItsPlaceInTheLane(t *testing.T) {
 	defer release()
 	doubled := r.start(p, r.job("UNWIND ['a', 'a'] AS mail CREATE (:User {mail: mail}) RETURN mail", ""))
 	apitest.WaitFor(t, "the write to wait behind the constraint, or to have run", func() bool {
-		return r.lanes.Queued(p) == 1 || len(doubled.computed) > 1
+		return r.writeQueues.Queued(p) == 1 || len(doubled.computed) > 1
 	})
 	release()
 	<-constraint.done
@@ -127,7 +127,7 @@ func TestScenario_KeyInFlightWaitsForTheFirst(t *testing.T) {
 		retry := r.start(p, r.job(onlyOnce, key))
 		r.queued(p, 2)
 		release()
-		for name, w := range map[string]*laneWrite{"the first": first, "its retry": retry} {
+		for name, w := range map[string]*writeQueueWrite{"the first": first, "its retry": retry} {
 			<-w.done
 			if w.err != nil || w.rows() != "[2]" {
 				t.Fatalf("round %d: %s: rows %s, error %v", round, name, w.rows(), w.err)

@@ -27,9 +27,9 @@ type tenantMemory struct {
 	bytes uint64
 }
 
-// Residency decides which databases are in memory. It loads and pins them, accounts for their memory, and evicts the
+// GraphCache decides which databases are in memory. It loads and pins them, accounts for their memory, and evicts the
 // least recently used tenants to stay within the budget. Its exported methods are safe for concurrent use.
-type Residency struct {
+type GraphCache struct {
 	env environment
 	// tenant finds a tenant in the state that Apply works on. Its caller holds apply.
 	tenant    func(number uint64) (*tenant, bool)
@@ -57,7 +57,7 @@ type Residency struct {
 }
 
 // setBudget bounds the memory that databases may take; 0 means no limit.
-func (r *Residency) setBudget(bytes uint64) {
+func (r *GraphCache) setBudget(bytes uint64) {
 	if bytes == 0 {
 		bytes = math.MaxUint64
 	}
@@ -65,19 +65,19 @@ func (r *Residency) setBudget(bytes uint64) {
 }
 
 // pin keeps a tenant in memory until unpin and marks it as the last one used.
-func (r *Residency) pin(memory *tenantMemory) {
+func (r *GraphCache) pin(memory *tenantMemory) {
 	memory.pins.Add(1)
 	r.tenants.use(memory)
 }
 
-func (r *Residency) wake() {
+func (r *GraphCache) wake() {
 	if r.waiting.Load() > 0 {
 		r.freed.Broadcast()
 	}
 }
 
 // account sets a database's accounted memory to bytes plus the size of its column caches. The caller holds apply.
-func (r *Residency) account(d *database, bytes uint64) {
+func (r *GraphCache) account(d *database, bytes uint64) {
 	if d.dropped {
 		bytes = 0
 	}
@@ -104,7 +104,7 @@ func (r *Residency) account(d *database, bytes uint64) {
 }
 
 // clear resets the memory accounting after the store was replaced. The caller holds apply.
-func (r *Residency) clear() {
+func (r *GraphCache) clear() {
 	r.tenants.clear()
 	r.unloading = nil
 	r.bytes.Store(0)
@@ -112,7 +112,7 @@ func (r *Residency) clear() {
 }
 
 // oldest returns the least recently used tenant that nobody is using.
-func (r *Residency) oldest() (number uint64, memory *tenantMemory) {
+func (r *GraphCache) oldest() (number uint64, memory *tenantMemory) {
 	r.tenants.oldestFirst(func(n uint64, one *tenantMemory) bool {
 		free := one.pins.Load() == 0
 		if free {
@@ -124,13 +124,13 @@ func (r *Residency) oldest() (number uint64, memory *tenantMemory) {
 }
 
 // fits reports whether this many more bytes stay within the budget.
-func (r *Residency) fits(more uint64) bool {
+func (r *GraphCache) fits(more uint64) bool {
 	return more <= r.budgetBytes && r.bytes.Load()+r.Views().Bytes() <= r.budgetBytes-more
 }
 
 // makeRoom evicts views and then tenants until this many more bytes fit, and reports whether they do. The caller holds apply, between
 // batches.
-func (r *Residency) makeRoom(more uint64) bool {
+func (r *GraphCache) makeRoom(more uint64) bool {
 	if r.Views().evictFor(more) {
 		return true
 	}
@@ -155,7 +155,7 @@ func (r *Residency) makeRoom(more uint64) bool {
 // evict removes a tenant's databases from memory, unless the tenant is pinned concurrently. A reader pins and then
 // loads the version; evict unpublishes the version and then checks the pins. So at least one of them notices the other.
 // The caller holds apply, between batches.
-func (r *Residency) evict(number uint64, memory *tenantMemory) {
+func (r *GraphCache) evict(number uint64, memory *tenantMemory) {
 	t, ok := r.tenant(number)
 	if !ok || t.memory != memory {
 		panic("fsm: memory is accounted to a tenant that does not exist")
@@ -184,7 +184,7 @@ func (r *Residency) evict(number uint64, memory *tenantMemory) {
 }
 
 // unpin ends a pin. If the pinned tenant kept memory above the budget, tenants are evicted now.
-func (r *Residency) unpin(memory *tenantMemory) {
+func (r *GraphCache) unpin(memory *tenantMemory) {
 	if memory.pins.Add(-1) > 0 {
 		return
 	}
@@ -197,7 +197,7 @@ func (r *Residency) unpin(memory *tenantMemory) {
 }
 
 // setVersion publishes a version of a database and accounts for its memory. The caller holds apply.
-func (r *Residency) setVersion(d *database, v *version) {
+func (r *GraphCache) setVersion(d *database, v *version) {
 	switch {
 	case v.graph != nil:
 		v.memoryBytes = v.graph.MemoryBytes()
@@ -229,7 +229,7 @@ func (v *version) coldBytes(meta graph.Meta) uint64 {
 
 // reserve reserves memory for loading a database, and evicts others if needed. It returns a *TooBigError if the tenant
 // can never fit, or errNoRoom while the others are in use. The caller holds apply, between batches.
-func (r *Residency) reserve(d *database) error {
+func (r *GraphCache) reserve(d *database) error {
 	if err := r.checkRefused(d); err != nil {
 		return err
 	}
@@ -244,7 +244,7 @@ func (r *Residency) reserve(d *database) error {
 
 // mayMakeRoom reports whether this many more bytes would fit without all that makeRoom can evict. A load that has to wait tries again
 // whenever a pin ends, and must not evict other tenants in vain each time. The caller holds apply.
-func (r *Residency) mayMakeRoom(more uint64) bool {
+func (r *GraphCache) mayMakeRoom(more uint64) bool {
 	room, needed := r.budgetBytes, r.bytes.Load()+more
 	for _, u := range r.unloading {
 		room += u.database.accounted
@@ -261,7 +261,7 @@ func (r *Residency) mayMakeRoom(more uint64) bool {
 }
 
 const (
-	// bytesPerAccount estimates what a node keeps of a tenant that is not in memory: its account and key, its ledger and meter, its lane.
+	// bytesPerAccount estimates what a node keeps of a tenant that is not in memory: its account and key, its ledger and meter, its write queue.
 	bytesPerAccount = 4 << 10
 	// freeAccounts is how many of them fit into the process's allowance beside the budget.
 	freeAccounts = 16 << 10
@@ -269,7 +269,7 @@ const (
 
 // yieldToAccounts evicts tenants until the accounts fit too, beside more bytes. They take at most half of the budget, never prevent
 // a load, and never displace the only tenant. The caller holds apply, between batches.
-func (r *Residency) yieldToAccounts(more uint64) {
+func (r *GraphCache) yieldToAccounts(more uint64) {
 	accounts := min(uint64(max(0, r.env.registry().TenantCount()-freeAccounts))*bytesPerAccount, r.budgetBytes/2)
 	for left := r.tenants.len(); accounts > 0 && left > 1 && !r.Views().evictFor(more+accounts); left-- {
 		number, memory := r.oldest()

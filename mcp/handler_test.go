@@ -74,7 +74,7 @@ func TestDoor_ChargesTheMemoryOfALargeBody(t *testing.T) {
 }
 
 func TestDoor_AuditsAPanicAsAFailure(t *testing.T) {
-	w := newWorldWith(t, apitest.Options{MCP: func(d *mcp.Door) { d.PanicAtAuthorization("canary") }})
+	w := newWorldWith(t, apitest.Options{MCP: func(d *mcp.Handler) { d.PanicAtAuthorization("canary") }})
 	_, answer, header := w.do("POST", "/mcp", w.keyA, `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"get_stats"}}`, agentHeaders...)
 	if !strings.Contains(answer, `"code":-32603`) || strings.Contains(answer, "canary") {
 		t.Errorf("got %s, want an internal error without details", answer)

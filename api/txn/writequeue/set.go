@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Limits of a lane's queue and batches. A batch ends when the queue is empty, at maxBatchBytes, at maxBatchJobs, or
+// Limits of a write queue and batches. A batch ends when the queue is empty, at maxBatchBytes, at maxBatchJobs, or
 // after executing for twice as long as the previous batch took to commit, clamped to minBatchTime and maxBatchTime
 // (R7). The time limit follows the commit latency because a job that misses a batch waits for a whole commit.
 const (
@@ -27,9 +27,9 @@ const (
 	maxBatchTime  = 10 * time.Millisecond
 )
 
-// Config holds the dependencies and settings of Lanes.
+// Config holds the dependencies and settings of Set.
 type Config struct {
-	Machine *fsm.Machine
+	Machine *fsm.StateMachine
 	Node    *raft.Node
 	// Running accounts for the jobs that have an Owner.
 	Running *running.Table
@@ -42,8 +42,8 @@ type Config struct {
 	LockWait time.Duration
 }
 
-// Lanes holds the write queues of all databases for the Raft term that this node leads. It is safe for concurrent use.
-type Lanes struct {
+// Set holds the write queues of all databases for the Raft term that this node leads. It is safe for concurrent use.
+type Set struct {
 	config Config
 	began  time.Time
 	// proposed is the time of the last proposed batch of ordinary writes, in nanoseconds since began. Large writes use
@@ -55,12 +55,12 @@ type Lanes struct {
 	// replacing has the places of the databases that are being replaced.
 	replacing sync.Map
 
-	mu         sync.Mutex // guards the fields below
-	term       uint64     // 0 while this node is not the leader
-	workers    *workers
-	lanes      map[fsm.Place]*lane
-	inFlight   map[idempotencyScope]*ticket
-	goroutines sync.WaitGroup
+	mu          sync.Mutex // guards the fields below
+	term        uint64     // 0 while this node is not the leader
+	workers     *workers
+	writeQueues map[fsm.Place]*writeQueue
+	inFlight    map[idempotencyScope]*ticket
+	goroutines  sync.WaitGroup
 }
 
 // idempotencyScope identifies an idempotency key. Keys are unique within a tenant (R10).
@@ -69,14 +69,14 @@ type idempotencyScope struct {
 	key    string
 }
 
-// New returns a set of lanes that rejects all jobs until Open is called.
-func New(config Config) *Lanes {
-	return &Lanes{config: config, began: time.Now(), locks: lock.Settings{Wait: cmp.Or(config.LockWait, lock.DefaultWait)}}
+// New returns a set of write queues that rejects all jobs until Open is called.
+func New(config Config) *Set {
+	return &Set{config: config, began: time.Now(), locks: lock.Settings{Wait: cmp.Or(config.LockWait, lock.DefaultWait)}}
 }
 
 // Open starts accepting jobs for a term. Call it only after this node has become leader and has applied the term's
 // TermStart command (R1).
-func (l *Lanes) Open(term uint64) {
+func (l *Set) Open(term uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.term == term {
@@ -84,41 +84,41 @@ func (l *Lanes) Open(term uint64) {
 	}
 	l.closeLocked()
 	l.term, l.workers = term, newWorkers(&l.goroutines)
-	l.lanes = map[fsm.Place]*lane{}
+	l.writeQueues = map[fsm.Place]*writeQueue{}
 	l.inFlight = map[idempotencyScope]*ticket{}
 }
 
 // Close stops accepting jobs. Queued jobs fail with leader.ErrNotTaken, and jobs that were already proposed still wait
 // for their outcome (R2, R10).
-func (l *Lanes) Close() {
+func (l *Set) Close() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.closeLocked()
 }
 
-// Wait blocks until all goroutines of closed lanes have exited.
-func (l *Lanes) Wait() { l.goroutines.Wait() }
+// Wait blocks until all goroutines of closed write queues have exited.
+func (l *Set) Wait() { l.goroutines.Wait() }
 
-// closeLocked closes all lanes of the current term. The caller holds mu.
-func (l *Lanes) closeLocked() {
-	for _, one := range l.lanes {
+// closeLocked closes all write queues of the current term. The caller holds mu.
+func (l *Set) closeLocked() {
+	for _, one := range l.writeQueues {
 		one.close()
 	}
 	if l.workers != nil {
 		l.workers.close()
 	}
-	l.term, l.workers, l.lanes, l.inFlight = 0, nil, nil, nil
+	l.term, l.workers, l.writeQueues, l.inFlight = 0, nil, nil, nil
 }
 
-// Term returns the Raft term for which the lanes accept jobs, or 0 if they are closed.
-func (l *Lanes) Term() uint64 {
+// Term returns the Raft term for which the write queues accept jobs, or 0 if they are closed.
+func (l *Set) Term() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.term
 }
 
 // runOnce queues a job and waits for its result. It returns errLocked instead of waiting for locks.
-func (l *Lanes) runOnce(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
+func (l *Set) runOnce(ctx context.Context, term uint64, place fsm.Place, job *Job) (Result, error) {
 	for {
 		t, first, err := l.enqueue(ctx, term, place, job)
 		if err != nil {
@@ -135,7 +135,7 @@ func (l *Lanes) runOnce(ctx context.Context, term uint64, place fsm.Place, job *
 	}
 }
 
-func (l *Lanes) await(ctx context.Context, place fsm.Place, t *ticket) (Result, error) {
+func (l *Set) await(ctx context.Context, place fsm.Place, t *ticket) (Result, error) {
 	defer l.clearInFlight(place.Tenant, t)
 	select {
 	case <-t.done:
@@ -157,7 +157,7 @@ func (l *Lanes) await(ctx context.Context, place fsm.Place, t *ticket) (Result, 
 
 // enqueue adds the job to its database's queue. If a write with the same idempotency key is already in progress, it
 // returns that write's ticket instead, with first set to false.
-func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *Job) (t *ticket, first bool, err error) {
+func (l *Set) enqueue(ctx context.Context, term uint64, place fsm.Place, job *Job) (t *ticket, first bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if term == 0 || l.term != term {
@@ -169,7 +169,7 @@ func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *
 		}
 	}
 	t = newTicket(ctx, job)
-	one := l.lane(place)
+	one := l.writeQueue(place)
 	if job.locks == nil {
 		job.locks = l.locksOf(job, one)
 	}
@@ -182,17 +182,17 @@ func (l *Lanes) enqueue(ctx context.Context, term uint64, place fsm.Place, job *
 	return t, true, nil
 }
 
-// lane returns a database's lane, creating it if necessary. The caller holds mu.
-func (l *Lanes) lane(place fsm.Place) *lane {
-	one, ok := l.lanes[place]
+// writeQueue returns a database's write queue, creating it if necessary. The caller holds mu.
+func (l *Set) writeQueue(place fsm.Place) *writeQueue {
+	one, ok := l.writeQueues[place]
 	if !ok {
-		one = newLane(l, place, l.term)
-		l.lanes[place] = one
+		one = newWriteQueue(l, place, l.term)
+		l.writeQueues[place] = one
 	}
 	return one
 }
 
-func (l *Lanes) clearInFlight(tenant tenancy.ID, t *ticket) {
+func (l *Set) clearInFlight(tenant tenancy.ID, t *ticket) {
 	if t.job.Idempotency == nil {
 		return
 	}
@@ -204,17 +204,17 @@ func (l *Lanes) clearInFlight(tenant tenancy.ID, t *ticket) {
 	}
 }
 
-func (l *Lanes) withdraw(place fsm.Place, t *ticket) bool {
+func (l *Set) withdraw(place fsm.Place, t *ticket) bool {
 	l.mu.Lock()
-	one := l.lanes[place]
+	one := l.writeQueues[place]
 	l.mu.Unlock()
 	return one != nil && one.remove(t)
 }
 
 // Queued returns the number of writes in a database's queue, excluding the batch in flight.
-func (l *Lanes) Queued(place fsm.Place) int {
+func (l *Set) Queued(place fsm.Place) int {
 	l.mu.Lock()
-	one := l.lanes[place]
+	one := l.writeQueues[place]
 	l.mu.Unlock()
 	if one == nil {
 		return 0

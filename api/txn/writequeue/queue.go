@@ -13,12 +13,12 @@ import (
 	"github.com/hivellm/nexus/graph"
 )
 
-// lane is the write queue of one database in one Raft term.
-type lane struct {
-	set   *Lanes
+// writeQueue runs the writes of one database in one Raft term, one after another.
+type writeQueue struct {
+	set   *Set
 	place fsm.Place
 	term  uint64
-	// alive is cancelled when the lane is closed.
+	// alive is cancelled when the write queue is closed.
 	alive context.Context
 	end   context.CancelFunc
 	locks *lock.Table
@@ -52,17 +52,17 @@ type lane struct {
 	reserved [2]uint64
 }
 
-func newLane(set *Lanes, place fsm.Place, term uint64) *lane {
+func newWriteQueue(set *Set, place fsm.Place, term uint64) *writeQueue {
 	alive, end := context.WithCancel(context.Background())
-	l := &lane{set: set, place: place, term: term, alive: alive, end: end, batching: make(chan struct{}, 1), batchJobs: maxBatchJobs, batchTime: minBatchTime}
+	l := &writeQueue{set: set, place: place, term: term, alive: alive, end: end, batching: make(chan struct{}, 1), batchJobs: maxBatchJobs, batchTime: minBatchTime}
 	l.locks = lock.NewTable(&set.locks)
 	l.locks.Obsolete = l.checkWritable
 	return l
 }
 
-// push queues a ticket and starts a worker if the lane has none. The caller holds Lanes.mu, so the lane cannot be
+// push queues a ticket and starts a worker if the write queue has none. The caller holds Set.mu, so the write queue cannot be
 // closed concurrently.
-func (l *lane) push(t *ticket) error {
+func (l *writeQueue) push(t *ticket) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.queue) >= maxQueue {
@@ -78,7 +78,7 @@ func (l *lane) push(t *ticket) error {
 
 // dequeue yields queued tickets for as long as hasRoom returns true. The caller must answer or requeue every ticket
 // that it receives. hasRoom is checked before a ticket is removed, so that none is dropped.
-func (l *lane) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
+func (l *writeQueue) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
 	return func(take func(*ticket) bool) {
 		for hasRoom() {
 			t := l.pop()
@@ -90,7 +90,7 @@ func (l *lane) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
 }
 
 // pop removes the first queued ticket, or returns nil. Only dequeue calls it.
-func (l *lane) pop() *ticket {
+func (l *writeQueue) pop() *ticket {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.queue) == 0 {
@@ -102,9 +102,9 @@ func (l *lane) pop() *ticket {
 	return t
 }
 
-// requeue puts tickets back at the front of the queue, preserving their order (R11). If the lane is closed, it fails
+// requeue puts tickets back at the front of the queue, preserving their order (R11). If the write queue is closed, it fails
 // them with leader.ErrNotTaken.
-func (l *lane) requeue(tickets []*ticket) {
+func (l *writeQueue) requeue(tickets []*ticket) {
 	l.mu.Lock()
 	closed := l.closed
 	if !closed {
@@ -117,7 +117,7 @@ func (l *lane) requeue(tickets []*ticket) {
 }
 
 // remove deletes a ticket from the queue. It returns false if the ticket is no longer queued.
-func (l *lane) remove(t *ticket) bool {
+func (l *writeQueue) remove(t *ticket) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	i := slices.Index(l.queue, t)
@@ -128,7 +128,7 @@ func (l *lane) remove(t *ticket) bool {
 	return true
 }
 
-func (l *lane) close() {
+func (l *writeQueue) close() {
 	l.mu.Lock()
 	l.closed = true
 	queued := l.queue
@@ -141,7 +141,7 @@ func (l *lane) close() {
 
 // work processes batches until the queue is empty. It is the only goroutine that executes writes for this database in
 // this term.
-func (l *lane) work() {
+func (l *writeQueue) work() {
 	for l.hasWork() {
 		l.batching <- struct{}{}
 		l.batch()
@@ -160,7 +160,7 @@ func (l *lane) work() {
 // The end of the term ends the wait.
 const refusedPause = 20 * time.Millisecond
 
-func (l *lane) batch() {
+func (l *writeQueue) batch() {
 	defer l.unpinLocks()
 	b := l.compute()
 	defer b.pinned.Release()
@@ -174,9 +174,9 @@ func (l *lane) batch() {
 	l.batchTime = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
 }
 
-// hasWork reports whether the queue holds any tickets. If it does not, the lane is marked idle and its worker must
+// hasWork reports whether the queue holds any tickets. If it does not, the write queue is marked idle and its worker must
 // return.
-func (l *lane) hasWork() bool {
+func (l *writeQueue) hasWork() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.working = len(l.queue) > 0
@@ -184,12 +184,12 @@ func (l *lane) hasWork() bool {
 }
 
 // nextStamp returns a new version stamp, a pair of term and sequence number. Stamps only increase and are never reused.
-func (l *lane) nextStamp(applied graph.Stamp) graph.Stamp {
+func (l *writeQueue) nextStamp(applied graph.VersionID) graph.VersionID {
 	if applied.Term == l.term && applied.Sequence > l.sequence {
 		l.sequence = applied.Sequence
 	}
 	l.sequence++
-	return graph.Stamp{Term: l.term, Sequence: l.sequence}
+	return graph.VersionID{Term: l.term, Sequence: l.sequence}
 }
 
 func failAll(tickets []*ticket, err error) {

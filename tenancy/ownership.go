@@ -42,9 +42,9 @@ func (p Phase) Owns() bool { return p <= PhaseFenced }
 // Left reports whether the tenant neither belongs to the cell nor is on its way to it or from it.
 func (p Phase) Left() bool { return p == PhaseGone || p == PhaseDiverged }
 
-// Residence is one cell's state of a tenant. The zero value is that of a tenant which was created before its cluster became
+// Ownership is one cell's state of a tenant. The zero value is that of a tenant which was created before its cluster became
 // a cell, and has never moved.
-type Residence struct {
+type Ownership struct {
 	Phase Phase
 	// Epoch is that of the newest ownership that the cell knows, and Owner its cell unless the phase Owns.
 	Epoch uint64
@@ -62,7 +62,7 @@ type Residence struct {
 	ArrivedMs int64
 }
 
-// StepKind is a transition of a Residence. The numbers are stored.
+// StepKind is a transition of a Ownership. The numbers are stored.
 type StepKind uint8
 
 // The steps.
@@ -94,7 +94,7 @@ const (
 	StepDiverge StepKind = iota + 20
 	// StepDrop deletes a diverged copy.
 	StepDrop
-	// StepLose marks a tenant whose data the cell should have at Epoch, and StepFind ends that. They change no Residence.
+	// StepLose marks a tenant whose data the cell should have at Epoch, and StepFind ends that. They change no Ownership.
 	StepLose
 	StepFind
 )
@@ -111,7 +111,7 @@ type Step struct {
 var ErrStep = apierror.Sentinel(apierror.Conflict, "the move of the tenant is not at this step")
 
 // After returns the residence after a step, or ErrStep.
-func (r Residence) After(s Step) (Residence, error) {
+func (r Ownership) After(s Step) (Ownership, error) {
 	running, newer := s.Epoch == r.Move, s.Epoch > max(r.Move, r.Epoch)
 	switch k, p := s.Kind, r.Phase; {
 	case k == StepLeave && p == PhaseResident:
@@ -121,7 +121,7 @@ func (r Residence) After(s Step) (Residence, error) {
 	case k == StepFence && p == PhaseLeaving && running && r.Target != 0:
 		r.Phase = PhaseFenced
 	case k == StepDepart && p == PhaseFenced && running:
-		r = Residence{Phase: PhaseDeparted, Epoch: r.Move, Owner: r.Target, Move: r.Move}
+		r = Ownership{Phase: PhaseDeparted, Epoch: r.Move, Owner: r.Target, Move: r.Move}
 	case k == StepRetry && (p == PhaseLeaving || p == PhaseFenced) && running:
 		r.Phase, r.Target, r.Attempts, r.Failure = PhaseLeaving, 0, r.Attempts+1, s.Text
 	case k == StepGiveUp && (p == PhaseLeaving || p == PhaseFenced) && running:
@@ -129,23 +129,23 @@ func (r Residence) After(s Step) (Residence, error) {
 	case k == StepPurge && p == PhaseDeparted && running:
 		r.Phase = PhaseGone
 	case k == StepDiverge && p <= PhaseDeparted && s.Epoch >= r.Epoch && s.Cell != 0:
-		r = Residence{Phase: PhaseDiverged, Epoch: s.Epoch, Owner: s.Cell, Move: max(r.Move, s.Epoch)}
+		r = Ownership{Phase: PhaseDiverged, Epoch: s.Epoch, Owner: s.Cell, Move: max(r.Move, s.Epoch)}
 	case k == StepDrop && p == PhaseDiverged:
 		r.Phase = PhaseGone
 	case p == PhaseDiverged:
 		return r, ErrStep
 	case k == StepArrive && !p.Owns() && newer:
-		r = Residence{Phase: PhaseArriving, Epoch: s.OwnerEpoch, Owner: s.Cell, Move: s.Epoch}
+		r = Ownership{Phase: PhaseArriving, Epoch: s.OwnerEpoch, Owner: s.Cell, Move: s.Epoch}
 	case k == StepSeal && p == PhaseArriving && running:
 		r.Phase = PhaseSealed
 	case k == StepActivate && p == PhaseSealed && running:
-		r = Residence{Phase: PhaseResident, Epoch: r.Move, Move: r.Move}
+		r = Ownership{Phase: PhaseResident, Epoch: r.Move, Move: r.Move}
 	case k == StepDiscard && (p == PhaseArriving || p == PhaseSealed) && running:
 		r.Phase = PhaseGone
 	case k == StepRelocate && s.Cell != 0 && s.Epoch > r.Epoch:
-		r = Residence{Phase: PhaseGone, Epoch: s.Epoch, Owner: s.Cell, Move: max(r.Move, s.Epoch)}
+		r = Ownership{Phase: PhaseGone, Epoch: s.Epoch, Owner: s.Cell, Move: max(r.Move, s.Epoch)}
 	case k == StepRelocate && s.Epoch > r.Epoch && p != PhaseGone && p != PhaseArriving:
-		r = Residence{Phase: PhaseResident, Epoch: s.Epoch, Move: max(r.Move, s.Epoch)}
+		r = Ownership{Phase: PhaseResident, Epoch: s.Epoch, Move: max(r.Move, s.Epoch)}
 	default:
 		return r, ErrStep
 	}
@@ -163,7 +163,7 @@ const (
 )
 
 // VerdictOn tells the target of an attempt whether it owns the tenant. The residence must be that of a strong read.
-func (r Residence) VerdictOn(epoch uint64) Verdict {
+func (r Ownership) VerdictOn(epoch uint64) Verdict {
 	switch {
 	case r.Move == epoch && r.Target != 0:
 		return VerdictOpen
