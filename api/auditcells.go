@@ -13,7 +13,7 @@ import (
 
 // collectAudit asks the nodes of this cluster, and for one tenant's records also those of its former cells. An operator's search by name
 // or action asks all cells, because a name that a tenant once had tells nothing about where it was.
-func (s *Service) collectAudit(ctx context.Context, request auditRequest, encoded []byte) auditAnswers {
+func (s AuditTrail) collectAudit(ctx context.Context, request auditRequest, encoded []byte) auditAnswers {
 	all := s.collectOwnAudit(ctx, request, encoded)
 	var answers map[string]cells.Message
 	var silent []string
@@ -41,7 +41,7 @@ func (s *Service) collectAudit(ctx context.Context, request auditRequest, encode
 	return all
 }
 
-func (s *Service) collectOwnAudit(ctx context.Context, request auditRequest, encoded []byte) (own auditAnswers) {
+func (s AuditTrail) collectOwnAudit(ctx context.Context, request auditRequest, encoded []byte) (own auditAnswers) {
 	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(ctx, request) })
 	for _, a := range answers {
 		own.Answers, a.inherited = append(own.Answers, a.inherited...), nil
@@ -54,7 +54,7 @@ func (s *Service) collectOwnAudit(ctx context.Context, request auditRequest, enc
 }
 
 // serveCellAudit answers the cell that a tenant has moved to.
-func (s *Service) serveCellAudit(ctx context.Context, encoded cells.Message) (cells.Message, error) {
+func (s AuditTrail) serveCellAudit(ctx context.Context, encoded cells.Message) (cells.Message, error) {
 	var request auditRequest
 	if err := peer.Unmarshal(encoded, &request); err != nil {
 		return nil, fmt.Errorf("decode another cell's request for audit records: %w", err)

@@ -19,8 +19,14 @@ const (
 	methodAuditHead = "api.audit_head"
 )
 
+// AuditTrail writes this node's audit log, and reads the logs of all nodes.
+type AuditTrail struct{ *Service }
+
+// AuditTrail returns the part that writes this node's audit log, and reads the logs of all nodes.
+func (s *Service) AuditTrail() AuditTrail { return AuditTrail{s} }
+
 // serveAuditLog registers the calls by which other nodes read this node's audit log.
-func (s *Service) serveAuditLog() {
+func (s AuditTrail) serveAuditLog() {
 	s.node.HandleCall(methodAudit, tenancy.PermissionPeerAudit, s.serveAudit)
 	s.node.HandleCall(methodAuditHead, tenancy.PermissionPeerAudit, s.serveAuditHead)
 }
@@ -67,7 +73,7 @@ func (s *authFailures) take() int64 {
 
 // Audited refuses a function while its use could not be recorded. Looking at a node's health and steering the cluster are
 // always allowed. Errors are *apierror.Error.
-func (s *Service) Audited(f tenancy.Permission) error {
+func (s AuditTrail) Audited(f tenancy.Permission) error {
 	if s.audit == nil || members.Steers(f) {
 		return nil
 	}
@@ -81,7 +87,7 @@ func (s *Service) Audited(f tenancy.Permission) error {
 var unrecorded = map[string]bool{tenancy.PermissionHealthRead.Name(): true, tenancy.PermissionMetricsRead.Name(): true}
 
 // Record records a finished request. It may block until the log has space.
-func (s *Service) Record(r audit.Record) {
+func (s AuditTrail) Record(r audit.Record) {
 	switch {
 	case s.audit == nil:
 		return
@@ -98,7 +104,7 @@ func (s *Service) Record(r audit.Record) {
 }
 
 // appendRecord adds the tenant's name to an administrative record, by which it is found after a renaming or a deletion.
-func (s *Service) appendRecord(r audit.Record) error {
+func (s AuditTrail) appendRecord(r audit.Record) error {
 	if r.Action != "" {
 		r.TenantName = s.tenantName(r.TenantID)
 	}
@@ -106,7 +112,7 @@ func (s *Service) appendRecord(r audit.Record) error {
 }
 
 // keepRefusals records refusals and the changes of abandoned commands every second, until ctx ends.
-func (s *Service) keepRefusals(ctx context.Context) {
+func (s AuditTrail) keepRefusals(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
@@ -123,7 +129,7 @@ func (s *Service) keepRefusals(ctx context.Context) {
 }
 
 // recordRefusals records the numbers of failed authentications and of refused requests that got no record of their own.
-func (s *Service) recordRefusals() {
+func (s AuditTrail) recordRefusals() {
 	if n := s.authFailures.take(); n > 0 {
 		s.recordEvent(audit.Record{Function: actAuthenticate, Outcome: audit.Denied, Code: string(apierror.InvalidToken), Object: lifecycle.MoreOfTheSame, Rows: n})
 	}
@@ -133,7 +139,7 @@ func (s *Service) recordRefusals() {
 }
 
 // recordEvent records something that this node did on its own.
-func (s *Service) recordEvent(r audit.Record) {
+func (s AuditTrail) recordEvent(r audit.Record) {
 	if s.audit == nil {
 		return
 	}
@@ -143,6 +149,6 @@ func (s *Service) recordEvent(r audit.Record) {
 	}
 }
 
-func (s *Service) recordLeadership(what string, term uint64) {
+func (s AuditTrail) recordLeadership(what string, term uint64) {
 	s.recordEvent(audit.Record{Function: actLeadership, Outcome: audit.OK, Object: fmt.Sprintf("%s term %d", what, term), Rows: -1})
 }

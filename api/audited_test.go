@@ -33,16 +33,16 @@ func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
 		n := c.Nodes[i%3]
 		id := fmt.Sprint("r", i)
 		want[id] = true
-		n.Service.Record(audit.Record{Time: at.Add(time.Duration(i) * time.Millisecond), TenantID: account.ID.String(), Function: "cypher.read", Outcome: audit.OK, RequestID: id})
-		n.Service.Record(audit.Record{Time: at, TenantID: "t999", Function: "cypher.read", Outcome: audit.OK, RequestID: "foreign"})
-		n.Service.Record(audit.Record{Time: at, TenantID: account.ID.String(), Function: "health.read", Outcome: audit.OK, RequestID: "a probe"})
+		n.Service.AuditTrail().Record(audit.Record{Time: at.Add(time.Duration(i) * time.Millisecond), TenantID: account.ID.String(), Function: "cypher.read", Outcome: audit.OK, RequestID: id})
+		n.Service.AuditTrail().Record(audit.Record{Time: at, TenantID: "t999", Function: "cypher.read", Outcome: audit.OK, RequestID: "foreign"})
+		n.Service.AuditTrail().Record(audit.Record{Time: at, TenantID: account.ID.String(), Function: "health.read", Outcome: audit.OK, RequestID: "a probe"})
 	}
 	asked := c.Follower(t)
 	principal := apitest.Authenticate(t, asked, key)
 	read := func(q api.AuditQuery) api.AuditPage {
 		t.Helper()
 		q.Since = cmp.Or(q.Since, at.UTC().Format(time.RFC3339Nano))
-		page, err := asked.Service.Audit(t.Context(), principal, q)
+		page, err := asked.Service.AuditTrail().Audit(t.Context(), principal, q)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +80,7 @@ func TestAudit_OwnRecordsOfAllNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, since := range []string{"x", "!!", "AAAA", base64.RawURLEncoding.EncodeToString(tooLong)} {
-		if _, err := asked.Service.Audit(t.Context(), principal, api.AuditQuery{Since: since}); !isCode(err, apierror.BadRequest) {
+		if _, err := asked.Service.AuditTrail().Audit(t.Context(), principal, api.AuditQuery{Since: since}); !isCode(err, apierror.BadRequest) {
 			t.Errorf("since %.20q: got %v, want BAD_REQUEST", since, err)
 		}
 	}
@@ -99,12 +99,12 @@ func TestAudit_RefusesRequestsThatItCannotRecord(t *testing.T) {
 	}
 	record := audit.Record{Time: time.Now(), Function: "cypher.read", Outcome: audit.OK, Object: strings.Repeat("x", 200)}
 	for written := 0; n.Audit.Check() == nil; written++ { // until this file is full, and the next one cannot be created
-		if n.Service.Record(record); written > 1_000_000 {
+		if n.Service.AuditTrail().Record(record); written > 1_000_000 {
 			t.Fatal("the log keeps accepting records without its directory")
 		}
 	}
-	wantSaid(t, "a query", n.Service.Audited(tenancy.PermissionCypherRead), apierror.Overloaded, "audit")
-	if err := n.Service.Audited(tenancy.PermissionClusterWrite); err != nil {
+	wantSaid(t, "a query", n.Service.AuditTrail().Audited(tenancy.PermissionCypherRead), apierror.Overloaded, "audit")
+	if err := n.Service.AuditTrail().Audited(tenancy.PermissionClusterWrite); err != nil {
 		t.Errorf("steering the cluster was refused: %v", err)
 	}
 	if figure(n, "nexus_audit_refusing") != 1 {
@@ -113,12 +113,12 @@ func TestAudit_RefusesRequestsThatItCannotRecord(t *testing.T) {
 	if err := os.Rename(away, n.AuditDir()); err != nil {
 		t.Fatal(err)
 	}
-	apitest.WaitFor(t, "queries again", func() bool { return n.Service.Audited(tenancy.PermissionCypherRead) == nil })
+	apitest.WaitFor(t, "queries again", func() bool { return n.Service.AuditTrail().Audited(tenancy.PermissionCypherRead) == nil })
 	if err := n.Audit.Close(); err != nil {
 		t.Fatal(err)
 	}
 	record.RequestID = "too late"
-	if n.Service.Record(record); logged.Count("not recorded", "too late") == 0 {
+	if n.Service.AuditTrail().Record(record); logged.Count("not recorded", "too late") == 0 {
 		t.Error("a record was lost without a line in the node's log")
 	}
 }
@@ -130,15 +130,15 @@ func TestAudit_MayBeOff(t *testing.T) {
 	_, key := c.Tenant(t, "ann")
 	n := c.Nodes[0]
 	must(t, n, key, "CREATE (:A)")
-	n.Service.Record(audit.Record{Time: time.Now(), Function: "cypher.write", Outcome: audit.OK})
-	if err := n.Service.Audited(tenancy.PermissionCypherRead); err != nil {
+	n.Service.AuditTrail().Record(audit.Record{Time: time.Now(), Function: "cypher.write", Outcome: audit.OK})
+	if err := n.Service.AuditTrail().Audited(tenancy.PermissionCypherRead); err != nil {
 		t.Errorf("a query was refused: %v", err)
 	}
-	page, err := n.Service.AuditAll(t.Context(), c.Operator(t, n), api.AuditQuery{})
+	page, err := n.Service.AuditTrail().AuditAll(t.Context(), c.Operator(t, n), api.AuditQuery{})
 	if err != nil || len(page.Entries)+len(page.Missing) > 0 {
 		t.Errorf("records without an audit log: got %+v and error %v, want none", page, err)
 	}
-	if heads, _, _, err := n.Service.AuditHeads(c.Operator(t, n)); err != nil || len(heads) > 0 {
+	if heads, _, _, err := n.Service.AuditTrail().AuditHeads(c.Operator(t, n)); err != nil || len(heads) > 0 {
 		t.Errorf("heads without an audit log: got %+v and error %v, want none", heads, err)
 	}
 	if figure(n, "nexus_audit_records_total") != -1 {
@@ -154,12 +154,12 @@ func TestAudit_HeadsAreReplicated(t *testing.T) {
 		c.Tenant(t, "ann")
 		for i, n := range c.Nodes {
 			for range 5 + i {
-				n.Service.Record(audit.Record{Time: time.Now(), Function: "cypher.read", Outcome: audit.OK})
+				n.Service.AuditTrail().Record(audit.Record{Time: time.Now(), Function: "cypher.read", Outcome: audit.OK})
 			}
 		}
 		leader := c.Leader(t)
 		known := func() map[string]audit.Head {
-			heads, _, _, err := leader.Service.AuditHeads(c.Operator(t, leader))
+			heads, _, _, err := leader.Service.AuditTrail().AuditHeads(c.Operator(t, leader))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -34,7 +34,7 @@ func distinctChains(answers []auditAnswer) []auditAnswer {
 }
 
 // lostChains compares the answers of all of this cluster's nodes with what the replicated log knows of chains.
-func (s *Service) lostChains(answers []auditAnswer) (lost []AuditGap) {
+func (s AuditTrail) lostChains(answers []auditAnswer) (lost []AuditGap) {
 	held, known := map[string]auditSpan{}, map[string]bool{}
 	for _, a := range answers {
 		held[a.NodeID] = a.kept
@@ -55,7 +55,7 @@ func (s *Service) lostChains(answers []auditAnswer) (lost []AuditGap) {
 }
 
 // gapsOf returns the gaps that can concern a request.
-func (s *Service) gapsOf(all auditAnswers, q auditRequest) []AuditGap {
+func (s AuditTrail) gapsOf(all auditAnswers, q auditRequest) []AuditGap {
 	gaps, sinceMs := all.lost, q.SinceMs
 	for _, a := range all.Answers {
 		if a.kept.First > max(1, q.From[a.NodeID]) {

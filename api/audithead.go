@@ -35,7 +35,7 @@ type inheritedHead struct {
 // Extension implements peer.Extended.
 func (h *auditHead) Extension() any { return &h.More }
 
-func (s *Service) ownAuditHead(context.Context) (auditHead, error) {
+func (s AuditTrail) ownAuditHead(context.Context) (auditHead, error) {
 	if s.audit == nil {
 		return auditHead{NodeID: s.node.Self().ID}, nil
 	}
@@ -49,7 +49,7 @@ func (s *Service) ownAuditHead(context.Context) (auditHead, error) {
 
 // noteHeads writes the heads of the nodes' audit logs into the replicated log while this node leads. An audit log that ends
 // before its recorded head was truncated.
-func (s *Service) noteHeads(ctx context.Context) {
+func (s AuditTrail) noteHeads(ctx context.Context) {
 	tick := time.NewTicker(s.auditHeadsEvery)
 	defer tick.Stop()
 	for {
@@ -64,7 +64,7 @@ func (s *Service) noteHeads(ctx context.Context) {
 	}
 }
 
-func (s *Service) noteHeadsOnce(ctx context.Context) error {
+func (s AuditTrail) noteHeadsOnce(ctx context.Context) error {
 	answers, _ := members.Everyone(ctx, s.node, methodAuditHead, nil, s.ownAuditHead)
 	known := map[string]uint64{}
 	for _, h := range s.machine.AuditHeads() {
@@ -97,7 +97,7 @@ func (s *Service) noteHeadsOnce(ctx context.Context) error {
 	return err
 }
 
-func (s *Service) serveAuditHead(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+func (s AuditTrail) serveAuditHead(ctx context.Context, _ string, _ []byte) ([]byte, error) {
 	head, err := s.ownAuditHead(ctx)
 	if err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (s *Service) serveAuditHead(ctx context.Context, _ string, _ []byte) ([]byt
 
 // AuditHeads returns the heads of the nodes' audit logs that the replicated log holds, and the position and hash of the
 // chain of administrative commands. Errors are *refusal.Error.
-func (s *Service) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, seq uint64, chain command.AuditHash, err error) {
+func (s AuditTrail) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, seq uint64, chain command.AuditHash, err error) {
 	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return nil, 0, chain, err
 	}
@@ -118,7 +118,7 @@ func (s *Service) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, se
 // AuditHeirs returns, by the id of each node that has left, the member with the longest copy of its audit log, or "" if none has one.
 // Other members may have shorter ones from a drain that was called off, so it returns nothing while a member does not answer.
 // Errors are *refusal.Error.
-func (s *Service) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[string]string, error) {
+func (s AuditTrail) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[string]string, error) {
 	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return nil, err
 	}

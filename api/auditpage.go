@@ -58,7 +58,7 @@ type AuditPage struct {
 }
 
 // Audit returns records of the principal's own tenant. Errors are *apierror.Error.
-func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
+func (s AuditTrail) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
 	if err := s.Allow(p, tenancy.PermissionAuditRead); err != nil {
 		return AuditPage{}, err
 	}
@@ -67,7 +67,7 @@ func (s *Service) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery) 
 }
 
 // AuditAll returns records of all tenants, for administrators. Errors are *apierror.Error.
-func (s *Service) AuditAll(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
+func (s AuditTrail) AuditAll(ctx context.Context, p tenancy.Principal, q AuditQuery) (AuditPage, error) {
 	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return AuditPage{}, err
 	}
@@ -103,7 +103,7 @@ func (r *auditRequest) Extension() any { return &r.search }
 // sinceInCursor is the entry of a cursor that keeps the time from which the first page selected. No node has this id.
 const sinceInCursor = ""
 
-func (s *Service) auditFilter(q auditRequest) audit.Filter {
+func (s AuditTrail) auditFilter(q auditRequest) audit.Filter {
 	filter := audit.Filter{TenantID: q.Tenant, TenantName: q.search.TenantName, NameOf: s.tenantName, Action: q.search.Action}
 	if q.SinceMs > 0 {
 		filter.Since = time.UnixMilli(q.SinceMs)
@@ -112,7 +112,7 @@ func (s *Service) auditFilter(q auditRequest) audit.Filter {
 }
 
 // tenantName returns the last name that this cluster knows of a tenant, also of a deleted one; "" if it knows none.
-func (s *Service) tenantName(tenantID string) string {
+func (s AuditTrail) tenantName(tenantID string) string {
 	id, _ := tenancy.ParseID(tenantID) // zero if it is none
 	if account, known := s.machine.Registry().FormerAccount(id); known {
 		return account.Name
@@ -120,7 +120,7 @@ func (s *Service) tenantName(tenantID string) string {
 	return ""
 }
 
-func (s *Service) auditPage(ctx context.Context, q AuditQuery, byTenant bool) (AuditPage, error) {
+func (s AuditTrail) auditPage(ctx context.Context, q AuditQuery, byTenant bool) (AuditPage, error) {
 	request := auditRequest{Tenant: q.Tenant, Limit: cmp.Or(q.Limit, defaultAuditPage), search: auditSearch{Action: q.Action, TenantName: q.TenantName, ByTenant: byTenant}}
 	if request.Limit < 0 || request.Limit > maxAuditPage {
 		return AuditPage{}, apierror.New(apierror.BadRequest, "limit must be between 1 and %d", maxAuditPage)
@@ -179,7 +179,7 @@ func (s *Service) auditPage(ctx context.Context, q AuditQuery, byTenant bool) (A
 }
 
 // readAudit reads this node's own chain, and those that it has inherited.
-func (s *Service) readAudit(ctx context.Context, q auditRequest) (auditAnswer, error) {
+func (s AuditTrail) readAudit(ctx context.Context, q auditRequest) (auditAnswer, error) {
 	if s.audit == nil {
 		return auditAnswer{NodeID: s.node.Self().ID}, nil
 	}
@@ -214,7 +214,7 @@ func (s *Service) readAudit(ctx context.Context, q auditRequest) (auditAnswer, e
 }
 
 // auditLoad returns the account for a tenant's read of its records, and nil for an operator's.
-func (s *Service) auditLoad(ctx context.Context, q auditRequest) *running.Load {
+func (s AuditTrail) auditLoad(ctx context.Context, q auditRequest) *running.Load {
 	tenant, err := tenancy.ParseID(q.Tenant)
 	if err != nil || !q.search.ByTenant {
 		return nil
@@ -222,7 +222,7 @@ func (s *Service) auditLoad(ctx context.Context, q auditRequest) *running.Load {
 	return s.running.Load(ctx, running.Owner{Tenant: tenant, Job: tenancy.PermissionAuditRead.Name(), Free: s.machine.Registry().CheckOwned(tenant) != nil})
 }
 
-func (s *Service) serveAudit(ctx context.Context, _ string, request []byte) ([]byte, error) {
+func (s AuditTrail) serveAudit(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	var q auditRequest
 	if err := peer.Unmarshal(request, &q); err != nil {
 		return nil, peer.Refuse(peer.CodeRefused, "malformed request for audit records: %v", err)

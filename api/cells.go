@@ -35,7 +35,7 @@ func (s *Service) Retain(tenant tenancy.ID, evict func()) *running.Retained {
 	return s.running.Retain(tenant, evict)
 }
 
-func (s *Service) cellFigures() []Figure {
+func (s Metrics) cellFigures() []Figure {
 	if !s.cells.Router.Active() {
 		return nil
 	}

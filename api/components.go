@@ -55,7 +55,7 @@ func (s *Service) addOperations() {
 		Keys: keys.NewAdmin(keys.Config{
 			Control: s.control,
 			Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate,
-			Cells: s.cells.Admin, Placer: s.cells.Placer, Audited: s.Audited, Record: s.recordEvent,
+			Cells: s.cells.Admin, Placer: s.cells.Placer, Audited: s.AuditTrail().Audited, Record: s.AuditTrail().recordEvent,
 		}, t),
 		Restores: restores.NewAdmin(restores.Config{
 			Machine: s.machine, Node: s.node, Leader: s.leader, Gate: s.gate, WriteQueues: s.writeQueues,

@@ -32,7 +32,7 @@ func TestPlane_ThroughTheLeader(t *testing.T) {
 		t.Errorf("a key that the hub does not know: got %q, want INVALID_TOKEN", got)
 	}
 	fresh := false
-	for _, f := range follower.Service.Figures() {
+	for _, f := range follower.Service.Metrics().Figures() {
 		fresh = fresh || f.Name == "nexus_hub_state" && f.Of == "fresh" && f.Value == 1
 	}
 	if !fresh {

@@ -42,7 +42,7 @@ func TestService_RefusesEveryRequestWhenTheMonthIsUsedUp(t *testing.T) {
 	request := statement.Request{Principal: ann, Query: "RETURN 1 AS x", Route: "POST /tx/{id}", ArrivedMs: time.Now().UnixMilli()}
 	for what, err := range map[string]error{
 		"a statement": second(s.Transactions().Cypher(ctx, begun.ID, request, &answer{})), "a database": second(s.CreateDatabase(ctx, ann, "more", nil)),
-		"a database dropped": s.DropDatabase(ctx, ann, "held", nil), "a tool": second(s.ToolSchema(ctx, ann, "", nil)),
+		"a database dropped": s.DropDatabase(ctx, ann, "held", nil), "a tool": second(s.Tools().ToolSchema(ctx, ann, "", nil)),
 	} {
 		var refused *apierror.Error
 		if !errors.As(err, &refused) || refused.Code != apierror.QuotaExceeded || refused.Quota != "requests_per_month" || refused.Limit != 1 || refused.RetryAfter() == 0 {

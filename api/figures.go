@@ -16,23 +16,29 @@ type Figure struct {
 	Value     float64
 }
 
+// Metrics gathers this node's metrics.
+type Metrics struct{ *Service }
+
+// Metrics returns the part that gathers this node's metrics.
+func (s *Service) Metrics() Metrics { return Metrics{s} }
+
 // Figures returns this node's metrics. They come from its memory: no other node is asked, no disk is read and nothing is
 // loaded.
-func (s *Service) Figures() []Figure {
+func (s Metrics) Figures() []Figure {
 	return slices.Concat(s.groupFigures(), s.queryFigures(), s.lockFigures(), s.memoryFigures(), expiryFigures(s.expirer), s.auditFigures(), s.controlFigures(), s.oauthFigures(), s.cellFigures(), s.frontendFigures())
 }
 
 // AddFigures adds metrics of a frontend. It must be called before the node serves requests.
-func (s *Service) AddFigures(figures func() []Figure) { s.frontends = append(s.frontends, figures) }
+func (s Metrics) AddFigures(figures func() []Figure) { s.frontends = append(s.frontends, figures) }
 
-func (s *Service) frontendFigures() (all []Figure) {
+func (s Metrics) frontendFigures() (all []Figure) {
 	for _, figures := range s.frontends {
 		all = append(all, figures()...)
 	}
 	return all
 }
 
-func (s *Service) groupFigures() []Figure {
+func (s Metrics) groupFigures() []Figure {
 	leading := s.leader.Term() != 0
 	_, known := s.node.Leader()
 	age, measured := s.node.Freshness()
@@ -58,17 +64,17 @@ func (s *Service) groupFigures() []Figure {
 	}
 }
 
-func (s *Service) adminSeq() float64 {
+func (s Metrics) adminSeq() float64 {
 	seq, _ := s.machine.AdminChain()
 	return float64(seq)
 }
 
-func (s *Service) unreadable() float64 {
+func (s Metrics) unreadable() float64 {
 	count, _ := s.machine.Unreadable()
 	return float64(count)
 }
 
-func (s *Service) queryFigures() []Figure {
+func (s Metrics) queryFigures() []Figure {
 	f := s.running.Figures()
 	return []Figure{
 		{Name: "nexus_queries_running", Help: "Queries in progress, including those sent to the leader.", Value: float64(f.Running)},
@@ -88,7 +94,7 @@ func (s *Service) queryFigures() []Figure {
 	}
 }
 
-func (s *Service) lockFigures() []Figure {
+func (s Metrics) lockFigures() []Figure {
 	locks := s.writeQueues.LockSettings()
 	return []Figure{
 		{Name: "nexus_lock_waiting", Help: "Statements that wait for locks.", Value: float64(locks.Waiting.Load())},
@@ -99,7 +105,7 @@ func (s *Service) lockFigures() []Figure {
 	}
 }
 
-func (s *Service) memoryFigures() []Figure {
+func (s Metrics) memoryFigures() []Figure {
 	const loads = "Loads of databases that are large enough for the graph cache, by source."
 	cache := s.machine.Cache().Figures()
 	return []Figure{
@@ -112,7 +118,7 @@ func (s *Service) memoryFigures() []Figure {
 	}
 }
 
-func (s *Service) auditFigures() []Figure {
+func (s Metrics) auditFigures() []Figure {
 	if s.audit == nil {
 		return nil
 	}
@@ -131,7 +137,7 @@ func oneIf(holds bool) float64 {
 	return 0
 }
 
-func (s *Service) controlFigures() []Figure {
+func (s Metrics) controlFigures() []Figure {
 	if s.control == nil {
 		return nil
 	}

@@ -86,7 +86,7 @@ func (s *Service) followLeadership() {
 	s.owned.Go(func() { s.warm(ctx) })
 	s.owned.Go(func() { s.databases.Watch(ctx) })
 	s.owned.Go(func() { s.ledger.Follow(ctx) })
-	s.owned.Go(func() { s.keepRefusals(ctx) })
+	s.owned.Go(func() { s.AuditTrail().keepRefusals(ctx) })
 	s.owned.Go(func() { s.cells.Follow(ctx) })
 	s.owned.Go(func() {
 		if s.machine.WaitRaised(ctx) == nil {
@@ -109,10 +109,10 @@ func (s *Service) followLeadership() {
 			if !change.Leading {
 				s.writeQueues.Close()
 				s.txs.Close()
-				s.recordLeadership("ended", change.Term)
+				s.AuditTrail().recordLeadership("ended", change.Term)
 				continue
 			}
-			s.recordLeadership("began", change.Term)
+			s.AuditTrail().recordLeadership("began", change.Term)
 			s.writeQueues.Open(change.Term)
 			s.txs.Open(change.Term)
 			term, end := context.WithCancel(ctx)
@@ -130,7 +130,7 @@ func (s *Service) lead(term context.Context, number uint64) {
 	}
 	s.owned.Go(func() { s.digests.Lead(term) })
 	s.owned.Go(func() { s.Group.WatchSettings(term) })
-	s.owned.Go(func() { s.noteHeads(term) })
+	s.owned.Go(func() { s.AuditTrail().noteHeads(term) })
 	s.owned.Go(func() { s.cells.Lead(term) })
 	s.owned.Go(func() { s.catalog.Lead(term) })
 	s.owned.Go(func() { s.expirer.Lead(term, number) })

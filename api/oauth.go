@@ -22,7 +22,7 @@ func (s *Service) OAuth() (OAuthSettings, bool) {
 // OAuthLacksScope reports whether p stands for an access token to which a further scope would grant f.
 func OAuthLacksScope(p tenancy.Principal, f tenancy.Permission) bool { return oauth.LacksScope(p, f) }
 
-func (s *Service) oauthFigures() []Figure {
+func (s Metrics) oauthFigures() []Figure {
 	if s.tokens == nil {
 		return nil
 	}

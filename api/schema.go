@@ -37,7 +37,7 @@ func (s *Service) Schema(ctx context.Context, p tenancy.Principal, database stri
 func schemaOf(g *graph.Graph) Schema {
 	return Schema{
 		Labels: describe.Labels(g), RelationshipTypes: describe.RelationshipTypes(g), PropertyKeys: g.PropertyKeyNames(),
-		Indexes: g.Indexes(), Constraints: g.Constraints(),
+		Indexes: g.Schema().Indexes(), Constraints: g.Schema().Constraints(),
 	}
 }
 
@@ -59,6 +59,6 @@ func statsOf(g *graph.Graph) Stats {
 	return Stats{
 		Nodes: meta.Nodes, Relationships: meta.Relationships,
 		Labels: describe.Labels(g), RelationshipTypes: describe.RelationshipTypes(g),
-		PropertyKeys: len(g.PropertyKeyNames()), Indexes: len(g.Indexes()), StorageBytes: meta.Bytes,
+		PropertyKeys: len(g.PropertyKeyNames()), Indexes: len(g.Schema().Indexes()), StorageBytes: meta.Bytes,
 	}
 }

@@ -165,13 +165,13 @@ func New(c Config) (*Service, error) {
 	s.reads.ChargeTo(s.running, replaced)
 	s.reads.Open(tx.HereTerm)
 	s.writeQueues = writequeue.New(writequeue.Config{Machine: c.Machine, Node: c.Node, Running: s.running, Logger: c.Logger, NowMs: c.Node.NowMs, LockWait: c.LockWait})
-	s.leader = leader.New(c.Node, c.Machine, s.writeQueues.Term, attribution.NewRecorder(s.recordEvent))
+	s.leader = leader.New(c.Node, c.Machine, s.writeQueues.Term, attribution.NewRecorder(s.AuditTrail().recordEvent))
 	if err := s.openParts(c); err != nil {
 		return nil, err
 	}
-	s.serveAuditLog()
+	s.AuditTrail().serveAuditLog()
 	s.addOperations()
-	s.cells.ServeAudit(s.serveCellAudit)
+	s.cells.ServeAudit(s.AuditTrail().serveCellAudit)
 	s.cells.Serve()
 	s.followLeadership()
 	return s, nil
@@ -221,13 +221,13 @@ func (s *Service) openParts(c Config) (err error) {
 	s.running.BillTo(s.gate.CountTime)
 	s.running.ExplainBy(func(cause error) error { return s.Explain(cause) })
 	s.courier = cells.NewCourier(cells.CourierConfig{
-		Log: c.Audit, Node: c.Node, Machine: c.Machine, Cells: s.cells, Requests: func() int64 { return s.Group.Requests() }, Record: s.recordEvent, Logger: c.Logger,
+		Log: c.Audit, Node: c.Node, Machine: c.Machine, Cells: s.cells, Requests: func() int64 { return s.Group.Requests() }, Record: s.AuditTrail().recordEvent, Logger: c.Logger,
 	})
 	s.Group = members.New(members.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Transactions: s.openTransactions, Unsettled: s.ledger.Meter.Unsettled, Logger: c.Logger,
-		Renew: c.Renew, Record: s.recordEvent, Settings: c.Settings, Hub: s.control, AuditPending: s.courier.Pending,
+		Renew: c.Renew, Record: s.AuditTrail().recordEvent, Settings: c.Settings, Hub: s.control, AuditPending: s.courier.Pending,
 	})
-	s.pipeline = lifecycle.New(s.gate, s.Group, s, s.recent, c.Tracer)
+	s.pipeline = lifecycle.New(s.gate, s.Group, s.AuditTrail(), s.recent, c.Tracer)
 	s.top = health.NewTop(c.Machine, c.Node, s.gate, s.recent)
 	s.txNumbers, err = transaction.NewNumbers(transaction.NumbersConfig{Node: c.Node, Leader: s.leader, Gate: s.gate, Txs: s.txs, Secret: c.Secret, ClusterID: c.ClusterID})
 	if err != nil {
@@ -240,7 +240,7 @@ func (s *Service) openParts(c Config) (err error) {
 	s.records = idempotency.New(c.Machine, s.leader, s.Explainer)
 	s.databases = databases.New(databases.Config{Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, WriteQueues: s.writeQueues, Running: s.running})
 	s.expirer = expirer.New(expirer.Config{
-		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, WriteQueues: s.writeQueues, InUse: s.top.InUse, Record: s.recordEvent, Logger: c.Logger,
+		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, WriteQueues: s.writeQueues, InUse: s.top.InUse, Record: s.AuditTrail().recordEvent, Logger: c.Logger,
 	})
 	s.Engine, err = query.New(query.Config{
 		Machine: c.Machine, Node: c.Node, Leader: s.leader, Gate: s.gate, Group: s.Group, WriteQueues: s.writeQueues, Txs: s.txs, Reads: s.reads, Running: s.running,

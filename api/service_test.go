@@ -244,8 +244,8 @@ func TestService_RevokedAndSuspended(t *testing.T) {
 	second := func(_ any, err error) error { return err }
 	for what, err := range map[string]error{ // of requests that were admitted before the key was revoked
 		"databases": second(s.Databases(ctx, principal)), "schema": second(s.Schema(ctx, principal, "")), "usage": second(s.Components().Tenants.OwnUsage(ctx, principal)),
-		"a tool's schema": second(s.ToolSchema(ctx, principal, "", nil)), "a tool's counts": second(s.ToolStats(ctx, principal, "", nil)),
-		"a tool's databases": second(s.ToolDatabases(ctx, principal, nil)),
+		"a tool's schema": second(s.Tools().ToolSchema(ctx, principal, "", nil)), "a tool's counts": second(s.Tools().ToolStats(ctx, principal, "", nil)),
+		"a tool's databases": second(s.Tools().ToolDatabases(ctx, principal, nil)),
 		"a read":             second(s.Cypher(ctx, statement.Request{Principal: principal, Query: "RETURN 1 AS x"}, &answer{})),
 	} {
 		wantCode(t, what+" for a key that ended meanwhile", err, apierror.InvalidToken)

@@ -29,8 +29,14 @@ type ToolReport struct {
 	Database string
 }
 
+// Tools answers the MCP tools that run no query.
+type Tools struct{ *Service }
+
+// Tools returns the part that answers the MCP tools that run no query.
+func (s *Service) Tools() Tools { return Tools{s} }
+
 // ToolSchema describes a database for mcp.get_schema: exact counts, and the properties and patterns in a sample.
-func (s *Service) ToolSchema(ctx context.Context, p tenancy.Principal, database string, charged *admission.Charge) (describe.Description, error) {
+func (s Tools) ToolSchema(ctx context.Context, p tenancy.Principal, database string, charged *admission.Charge) (describe.Description, error) {
 	if err := s.beginTool(ctx, p, tenancy.PermissionMCPGetSchema, database, charged); err != nil {
 		return describe.Description{}, err
 	}
@@ -43,7 +49,7 @@ func (s *Service) ToolSchema(ctx context.Context, p tenancy.Principal, database 
 }
 
 // ToolStats returns a database's counts for mcp.get_stats.
-func (s *Service) ToolStats(ctx context.Context, p tenancy.Principal, database string, charged *admission.Charge) (Stats, error) {
+func (s Tools) ToolStats(ctx context.Context, p tenancy.Principal, database string, charged *admission.Charge) (Stats, error) {
 	if err := s.beginTool(ctx, p, tenancy.PermissionMCPGetStats, database, charged); err != nil {
 		return Stats{}, err
 	}
@@ -51,7 +57,7 @@ func (s *Service) ToolStats(ctx context.Context, p tenancy.Principal, database s
 }
 
 // ToolDatabases lists the principal's databases for mcp.list_databases.
-func (s *Service) ToolDatabases(ctx context.Context, p tenancy.Principal, charged *admission.Charge) ([]DatabaseInfo, error) {
+func (s Tools) ToolDatabases(ctx context.Context, p tenancy.Principal, charged *admission.Charge) ([]DatabaseInfo, error) {
 	if err := s.gate.Allow(p, tenancy.PermissionMCPListDatabases); err != nil {
 		return nil, err
 	}
@@ -66,7 +72,7 @@ func (s *Service) ToolDatabases(ctx context.Context, p tenancy.Principal, charge
 }
 
 // ToolClusterStatus returns the cluster as this node sees it, for the operator's mcp.cluster_status.
-func (s *Service) ToolClusterStatus(ctx context.Context, p tenancy.Principal) (survey.Status, error) {
+func (s Tools) ToolClusterStatus(ctx context.Context, p tenancy.Principal) (survey.Status, error) {
 	if err := s.Allow(p, tenancy.PermissionMCPClusterStatus); err != nil {
 		return survey.Status{}, err
 	}
@@ -74,7 +80,7 @@ func (s *Service) ToolClusterStatus(ctx context.Context, p tenancy.Principal) (s
 }
 
 // ToolTenants lists the accounts by number, for the operator's mcp.list_tenants.
-func (s *Service) ToolTenants(ctx context.Context, p tenancy.Principal) ([]tenancy.Account, error) {
+func (s Tools) ToolTenants(ctx context.Context, p tenancy.Principal) ([]tenancy.Account, error) {
 	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionMCPListTenants)
 	if err != nil {
 		return nil, err
@@ -83,7 +89,7 @@ func (s *Service) ToolTenants(ctx context.Context, p tenancy.Principal) ([]tenan
 }
 
 // ToolTenantUsage returns one tenant's account and usage, for the operator's mcp.tenant_usage.
-func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id string) (tenants.Usage, error) {
+func (s Tools) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id string) (tenants.Usage, error) {
 	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionMCPTenantUsage)
 	if err != nil {
 		return tenants.Usage{}, err
@@ -96,7 +102,7 @@ func (s *Service) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id s
 }
 
 // beginTool authorizes a tenant's call, and charges it after all checks that could refuse it.
-func (s *Service) beginTool(ctx context.Context, p tenancy.Principal, f tenancy.Permission, database string, charged *admission.Charge) error {
+func (s Tools) beginTool(ctx context.Context, p tenancy.Principal, f tenancy.Permission, database string, charged *admission.Charge) error {
 	if err := s.gate.Check(p, f); err != nil {
 		return s.Explain(err)
 	}

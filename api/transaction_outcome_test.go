@@ -123,7 +123,7 @@ func figure(n *apitest.Node, name string) float64 { return figureOf(n, name, "")
 
 // figureOf returns a metric with a label value.
 func figureOf(n *apitest.Node, name, of string) float64 {
-	for _, f := range n.Service.Figures() {
+	for _, f := range n.Service.Metrics().Figures() {
 		if f.Name == name && f.Of == of {
 			return f.Value
 		}

@@ -138,7 +138,7 @@ func TestStore_DamageFoundWhileRunningIsRepaired(t *testing.T) {
 			n.Do("GET", "/cluster/doctor", c.OperatorKey, "") // it recounts the records
 			apitest.WaitFor(t, want, func() bool { return log.Count(want) > 0 })
 			if name != "alone" {
-				apitest.WaitFor(t, "an intact store", func() bool { return n.Machine.StoreDamage() == nil })
+				apitest.WaitFor(t, "an intact store", func() bool { return n.Machine.Recovery().StoreDamage() == nil })
 				apitest.WaitFor(t, "all data", func() bool {
 					return strings.Contains(n.Do("POST", "/cypher", key, `{"query":"MATCH (t) RETURN count(t.text)","consistency":"local"}`).Body.String(), "[[3000]]")
 				})

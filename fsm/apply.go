@@ -24,9 +24,9 @@ func (m *StateMachine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 	m.apply.Lock()
 	defer m.apply.Unlock()
 	if m.StoreUnreadable() != nil {
-		return m.skipEntries(entries)
+		return m.Recovery().skipEntries(entries)
 	}
-	defer m.recoverCorruption(entries, &answers)
+	defer m.Recovery().recoverCorruption(entries, &answers)
 	answers = make([]any, len(entries))
 	b := m.begin()
 	defer b.release()

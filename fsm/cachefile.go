@@ -73,7 +73,7 @@ func (c *Cache) read(e *cacheEntry, records graph.Reader, stamp graph.VersionID,
 	g, err := e.files.Load(records, stamp, limit, pause)
 	switch {
 	case err == nil:
-		e.lacksIndexes.Store(g.Unbuilt(graph.NeedAll))
+		e.lacksIndexes.Store(g.Schema().Unbuilt(graph.NeedAll))
 	case errors.Is(err, graph.ErrSlowReplay): // the files are gone, so the database gets a new image
 	case errors.Is(err, graph.ErrImage):
 		c.env.logger.Warn("a file of the graph cache is damaged; the database is loaded from its records", "error", err)

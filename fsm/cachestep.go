@@ -105,7 +105,7 @@ func (e *cacheEntry) needsImage(files imagefiles.State, v *version) bool {
 	if files.ImageBytes == 0 || 2*replayCost(files) > files.ImageBytes {
 		return true
 	}
-	return v.graph != nil && !v.graph.Unbuilt(graph.NeedAll) && (e.lacksIndexes.Load() || files.Image.SchemaVersion < v.meta.SchemaVersion)
+	return v.graph != nil && !v.graph.Schema().Unbuilt(graph.NeedAll) && (e.lacksIndexes.Load() || files.Image.SchemaVersion < v.meta.SchemaVersion)
 }
 
 // due notes the version that a step has found, and reports whether its image is to be written.
@@ -122,7 +122,7 @@ func (e *cacheEntry) due(now time.Time, files imagefiles.State, v *version) bool
 	case v.graph == nil && v.memoryBytes > maxEvictedBytes:
 		return false
 	case quiet >= cacheSettled && hasDeleted(files, v.meta):
-	case needed && quiet >= cacheQuiet && (v.graph == nil || !v.graph.Unbuilt(graph.NeedAll)):
+	case needed && quiet >= cacheQuiet && (v.graph == nil || !v.graph.Schema().Unbuilt(graph.NeedAll)):
 	case now.Sub(e.needed) >= cacheBusy:
 		notBefore = &e.nextBusy
 	default:
@@ -192,7 +192,7 @@ func (c *Cache) save(e *cacheEntry, evicted *graph.Graph, now time.Time, pause f
 	})
 	if err == nil {
 		e.needed = now
-		e.lacksIndexes.Store(g.Unbuilt(graph.NeedAll))
+		e.lacksIndexes.Store(g.Schema().Unbuilt(graph.NeedAll))
 		c.failing.Store(false)
 	} else if stopped == nil {
 		c.report(err)

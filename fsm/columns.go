@@ -35,7 +35,7 @@ func (r *GraphCache) dropColumns(d *database) bool {
 	if g == nil || d.columnBytes.Load() == 0 {
 		return false
 	}
-	g.DropColumns()
+	g.Columns().DropColumns()
 	r.recount(d)
 	return true
 }
@@ -47,5 +47,5 @@ func (v *version) columnBytes() uint64 {
 	if v.graph == nil {
 		return 0
 	}
-	return v.graph.ColumnBytes()
+	return v.graph.Columns().ColumnBytes()
 }

@@ -20,15 +20,15 @@ func TestColumns_CountButDisplaceNobody(t *testing.T) {
 		g := p.Graph
 		label, _ := g.Label("Person")
 		key, _ := g.PropertyKey("age")
-		column, segments := g.Column(label, key, graph.AsNumbers), g.Segments(label)
+		column, segments := g.Columns().Column(label, key, graph.AsNumbers), g.Segments(label)
 		for segments.Next() {
 			if cells, err := column.Cells(&segments, func() error { return nil }); cells == nil {
 				t.Fatal("no cells:", err)
 			}
 		}
 		p.Release()
-		if m.Residency().ResidentBytes() != each+g.ColumnBytes() || c.kept != (g.ColumnBytes() > 0) {
-			t.Errorf("budget %d: %d bytes count for a graph of %d with columns of %d", c.budget, m.Residency().ResidentBytes(), each, g.ColumnBytes())
+		if m.Residency().ResidentBytes() != each+g.Columns().ColumnBytes() || c.kept != (g.Columns().ColumnBytes() > 0) {
+			t.Errorf("budget %d: %d bytes count for a graph of %d with columns of %d", c.budget, m.Residency().ResidentBytes(), each, g.Columns().ColumnBytes())
 		}
 		if evictAll(m); m.Residency().ResidentBytes() != 0 {
 			t.Errorf("%d bytes count after eviction", m.Residency().ResidentBytes())

@@ -228,7 +228,7 @@ func (n *hurtNode) look(t *testing.T, m *StateMachine) string {
 			t.Errorf("tenant %s: other data than was written", tenant.ID)
 		}
 	}
-	switch why := m.StoreDamage(); {
+	switch why := m.Recovery().StoreDamage(); {
 	case why == nil && outcome != "whole":
 		t.Error("a database is damaged, and no file is")
 	case why == nil:
@@ -246,10 +246,10 @@ func (n *hurtNode) look(t *testing.T, m *StateMachine) string {
 	default:
 		t.Error("nobody is told")
 	}
-	if err := m.Adopt(t.Context(), bytes.NewReader(n.snapshotBytes()), nil, n.entries); err != nil {
+	if err := m.Recovery().Adopt(t.Context(), bytes.NewReader(n.snapshotBytes()), nil, n.entries); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(m.StoreUnreadable(), m.StoreDamage()); err != nil {
+	if err := errors.Join(m.StoreUnreadable(), m.Recovery().StoreDamage()); err != nil {
 		t.Errorf("after it has another store: %v", err)
 	}
 	same(t, n.m, m)
@@ -270,7 +270,7 @@ func TestScenario_NothingIsLeftOfTheStore(t *testing.T) {
 		if m.StoreUnreadable() == nil || m.Applied() != n.m.Applied() {
 			t.Fatalf("it holds something at %d: %v", m.Applied(), m.StoreUnreadable())
 		}
-		if _, err := m.Stream(); err == nil {
+		if _, err := m.Recovery().Stream(); err == nil {
 			t.Fatal("a blind machine streams its store")
 		}
 		begun, err := m.Snapshot()
@@ -425,7 +425,7 @@ func TestSnapshot_ADamagedOneGoesToNobody(t *testing.T) {
 			own := path.Join("/node/store-1", path.Base(at))
 			shared := linked && store.IsTable(at) && slices.Contains(n.files("/node/store-1"), own)
 			replaced := shared && !(store.Options{}).WithFS(fs).Files().Exists(own) // by a compaction that has not needed the damaged block
-			if damage := m.StoreDamage(); (damage != nil) != shared && !replaced {
+			if damage := m.Recovery().StoreDamage(); (damage != nil) != shared && !replaced {
 				t.Errorf("%s, linked %v: the store's damage is %v", at, linked, damage)
 			}
 			if err := errors.Join(source.Close(), m.Close()); err != nil {
@@ -453,7 +453,7 @@ func TestScenario_ACompactionMeetsDamage(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer m.Close()
-	for m.StoreDamage() == nil { // a compaction may be under way already
+	for m.Recovery().StoreDamage() == nil { // a compaction may be under way already
 		n.must(n.write(n.tenant, 0, create(3, 0)))
 		m.Apply(n.log[len(n.log)-1])
 		if err := m.store.Flush(); err != nil {

@@ -53,14 +53,14 @@ func (r *Reclaimer) DiscardStore(missingBytes uint64) (bool, error) {
 	if aside == "" && (missingBytes <= imageBytes+pinnedBytes || missingBytes > r.DiscardableBytes()+pinnedBytes) {
 		return false, nil
 	}
-	if err := m.discardStore(); err != nil {
+	if err := m.Recovery().discardStore(); err != nil {
 		return false, fmt.Errorf("delete the store to make room for a snapshot: %w", err)
 	}
 	return true, nil
 }
 
 // discardStore puts an empty store in the place of the live one, and deletes all others.
-func (m *StateMachine) discardStore() error {
+func (m Recovery) discardStore() error {
 	m.handles.Lock()
 	defer m.handles.Unlock()
 	m.apply.Lock()

@@ -72,7 +72,7 @@ func (m *StateMachine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*I
 		return nil, false
 	}
 	if err != nil { // an unreadable store must not look like an unused key
-		m.systemFailed(fmt.Errorf("read an idempotency record: %w", err))
+		m.Recovery().systemFailed(fmt.Errorf("read an idempotency record: %w", err))
 	}
 	return record, true
 }

@@ -34,7 +34,7 @@ type indexQueue struct {
 // queueIndexBuild queues a database for BuildIndexes if its in-memory version g has unbuilt indexes. The caller holds
 // apply.
 func (q *indexQueue) queueIndexBuild(d *database, g *graph.Graph) {
-	if g == nil || !g.Unbuilt(graph.NeedAll) || d.unbuildable.Load() != nil || slices.Contains(q.databases, d) {
+	if g == nil || !g.Schema().Unbuilt(graph.NeedAll) || d.unbuildable.Load() != nil || slices.Contains(q.databases, d) {
 		return
 	}
 	q.databases = append(q.databases, d) // bounded by the number of databases

@@ -61,7 +61,7 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 	build.ShareBuffers(buffers)
 	round, awaited, resumed := 0, build.Searches(), time.Now()
 	watched := func() error {
-		if newest := d.published.Load().graph; newest == nil || !newest.Unbuilt(graph.NeedAll) { // they were dropped
+		if newest := d.published.Load().graph; newest == nil || !newest.Schema().Unbuilt(graph.NeedAll) { // they were dropped
 			return errBuildAbandoned
 		}
 		if build.FillsRequested() && x.bill != nil {
@@ -139,7 +139,7 @@ func (x *Indexer) installIndexes(d *database, build *graph.Build, pause func() e
 func (m *StateMachine) Writable(ctx context.Context, t tenancy.ID, db tenancy.DatabaseID, need graph.IndexNeed) (Pinned, error) {
 	for {
 		p, err := m.Pin(ctx, t, db)
-		if err != nil || !p.Graph.Unbuilt(need) {
+		if err != nil || !p.Graph.Schema().Unbuilt(need) {
 			return p, err
 		}
 		err = m.indexer.awaitIndexes(ctx, place{t, db}, need)
@@ -158,7 +158,7 @@ func (x *Indexer) awaitIndexes(ctx context.Context, at place, need graph.IndexNe
 			return true
 		}
 		now := d.published.Load().graph
-		return now == nil || !now.Unbuilt(need)
+		return now == nil || !now.Schema().Unbuilt(need)
 	})
 	if err != nil {
 		return err

@@ -61,7 +61,7 @@ func TestIndexes_AreBuiltBesideTheLog(t *testing.T) {
 	default:
 		t.Fatal("nobody was told that there is an index to build")
 	}
-	if _, found := r.version(id).Index("i"); found {
+	if _, found := r.version(id).Schema().Index("i"); found {
 		t.Fatal("the index was built in apply")
 	}
 	wrote := 2000
@@ -75,12 +75,12 @@ func TestIndexes_AreBuiltBesideTheLog(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, found := r.version(id).Index("i")
+	x, found := r.version(id).Schema().Index("i")
 	if !found || x.Len() != uint64(wrote) || wrote < 2005 {
 		t.Fatalf("found %v with %d entries of %d", found, x.Len(), wrote)
 	}
 	r.must(r.write(id, 0, people(wrote, 1)))
-	if x, found := r.version(id).Index("i"); !found || x.Len() != uint64(wrote)+1 {
+	if x, found := r.version(id).Schema().Index("i"); !found || x.Len() != uint64(wrote)+1 {
 		t.Error("the next version lacks the index or an entry")
 	}
 }
@@ -104,7 +104,7 @@ func TestScenario_ABuiltIndexIsCarriedOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.must(write)
-	x, found := r.version(id).Index("i")
+	x, found := r.version(id).Schema().Index("i")
 	if !found || x.Len() != 101 {
 		t.Fatalf("a lane's version came and the index went: found %v", found)
 	}
@@ -124,7 +124,7 @@ func TestIndexes_StopAndGoOn(t *testing.T) {
 	if err := r.m.Indexer().BuildIndexes(noPause); err != nil {
 		t.Fatal(err)
 	}
-	if _, found := r.version(id).Index("i"); !found {
+	if _, found := r.version(id).Schema().Index("i"); !found {
 		t.Error("the index was forgotten")
 	}
 }
@@ -147,7 +147,7 @@ func TestWritable_WaitsForConstraints(t *testing.T) {
 	}
 	var waiting sync.WaitGroup
 	waiting.Go(func() {
-		if p, err := r.m.Writable(t.Context(), id, 0, graph.NeedAll); err != nil || p.Graph.Unbuilt(graph.NeedAll) {
+		if p, err := r.m.Writable(t.Context(), id, 0, graph.NeedAll); err != nil || p.Graph.Schema().Unbuilt(graph.NeedAll) {
 			t.Errorf("writable: %v", err)
 		}
 	})
@@ -231,9 +231,9 @@ func TestIndexes_ApplyIsNotHeld(t *testing.T) {
 	if full && longest > 500*time.Millisecond {
 		t.Errorf("an apply took %v", longest)
 	}
-	x, found := r.version(id).Index("i")
+	x, found := r.version(id).Schema().Index("i")
 	if !found || x.Len() != r.version(id).Meta().Nodes {
-		t.Errorf("found %v: %s", found, fmt.Sprint(r.version(id).Indexes()))
+		t.Errorf("found %v: %s", found, fmt.Sprint(r.version(id).Schema().Indexes()))
 	}
 }
 
@@ -251,12 +251,12 @@ func TestIndexes_OfOneTenantDoNotDelayAnother(t *testing.T) {
 			if pauses++; pauses == 2 {
 				r.must(r.write(small, 0, index("i", "x")))
 			}
-			_, hasLarge := r.version(large).Index("i")
-			_, hasSmall := r.version(small).Index("i")
+			_, hasLarge := r.version(large).Schema().Index("i")
+			_, hasSmall := r.version(small).Schema().Index("i")
 			overtaken = overtaken || hasSmall && !hasLarge
 			return nil
 		})
-		if _, found := r.version(large).Index("i"); err != nil || !found || !overtaken {
+		if _, found := r.version(large).Schema().Index("i"); err != nil || !found || !overtaken {
 			t.Errorf("got error %v; the large index was built: %t, and the small one before it: %t", err, found, overtaken)
 		}
 	})
@@ -274,7 +274,7 @@ func TestIndexes_WaitForNoPlace(t *testing.T) {
 			return id
 		}
 		has := func(id tenancy.ID) bool {
-			return !r.version(id).Unbuilt(graph.NeedAll)
+			return !r.version(id).Schema().Unbuilt(graph.NeedAll)
 		}
 		var large []tenancy.ID
 		for i := range maxPinnedBuilds {
@@ -296,7 +296,7 @@ func TestIndexes_WaitForNoPlace(t *testing.T) {
 		if err != nil || !overtaken {
 			t.Errorf("got error %v; the small index was built before all large ones: %t", err, overtaken)
 		}
-		if x, found := r.version(evicted).Index("i"); !found || x.Len() != 5010 {
+		if x, found := r.version(evicted).Schema().Index("i"); !found || x.Len() != 5010 {
 			t.Error("the index of the evicted tenant is not complete")
 		}
 	})
@@ -349,7 +349,7 @@ func TestApply_LeavesLongWorkOnASearchIndexToTheIndexer(t *testing.T) {
 				t.Fatal(err)
 			}
 		}))
-		if behind := r.version(id).Unbuilt(graph.NeedAll); behind != (words > 1) {
+		if behind := r.version(id).Schema().Unbuilt(graph.NeedAll); behind != (words > 1) {
 			t.Fatalf("after %d words, the index is behind: %v", words, behind)
 		}
 	}

@@ -87,7 +87,7 @@ func TestScenario_ATornRecordStopsItsDatabaseAlone(t *testing.T) {
 	}
 	p.sick = openMachine(t, p.fs)
 	checkLost(t, p)
-	if err := p.sick.Adopt(t.Context(), bytes.NewReader(p.snapshotBytes()), []Place{{p.tenant, 0}}, p.entries); err != nil {
+	if err := p.sick.Recovery().Adopt(t.Context(), bytes.NewReader(p.snapshotBytes()), []Place{{p.tenant, 0}}, p.entries); err != nil {
 		t.Fatal(err)
 	}
 	p.both(p.write(p.tenant, 0, rename("third")))
@@ -168,13 +168,13 @@ func checkLost(t *testing.T, p *pair) {
 // repaired is intact in it.
 func TestAdopt_RefusesATornStore(t *testing.T) {
 	p := newTorn(t)
-	source, err := p.sick.Stream()
+	source, err := p.sick.Recovery().Stream()
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.both(p.write(p.tenant, 0, rename("since")))
 	evictAll(p.m)
-	if err := p.m.Adopt(t.Context(), source, []Place{{p.other, 0}}, p.entries); err == nil {
+	if err := p.m.Recovery().Adopt(t.Context(), source, []Place{{p.other, 0}}, p.entries); err == nil {
 		t.Fatal("a torn store was taken")
 	}
 	if err := source.Close(); err != nil {
@@ -195,13 +195,13 @@ func TestAdopt_ATwinKeepsNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	fresh, st, err := p.m.build(bytes.NewReader(snapshot), dir)
+	fresh, st, err := p.m.Recovery().build(bytes.NewReader(snapshot), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	twin := p.m.shadow(fresh, st)
+	twin := p.m.Recovery().shadow(fresh, st)
 	defer twin.Close()
-	if err := twin.replay(t.Context(), p.m.Applied(), p.entries); err != nil {
+	if err := twin.Recovery().replay(t.Context(), p.m.Applied(), p.entries); err != nil {
 		t.Fatal(err)
 	}
 	if twin.Applied() != p.m.Applied() || twin.Residency().ResidentBytes() != 0 || twin.Residency().Resident(third, 0) {

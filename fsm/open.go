@@ -36,8 +36,8 @@ func Open(config Config) (*StateMachine, error) {
 		return nil, err
 	}
 	m.live = store.NewLive(config.Dir, m.config.Store)
-	if err = m.openLive(); errors.Is(err, store.ErrCorrupt) {
-		err = m.startEmpty(err)
+	if err = m.Recovery().openLive(); errors.Is(err, store.ErrCorrupt) {
+		err = m.Recovery().startEmpty(err)
 	}
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func Open(config Config) (*StateMachine, error) {
 }
 
 // openLive opens the live store and reads what Raft needs.
-func (m *StateMachine) openLive() (err error) {
+func (m Recovery) openLive() (err error) {
 	if m.store, err = m.live.Open(m.config.Store); err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (m *StateMachine) openLive() (err error) {
 
 // startEmpty sets a damaged store aside and starts with an empty one. BeforeStart then restores the newest snapshot into
 // it, and Raft applies the log from there.
-func (m *StateMachine) startEmpty(why error) error {
+func (m Recovery) startEmpty(why error) error {
 	m.config.Logger.Error("this node's store is damaged: rebuilding it from the newest snapshot and the log", "error", why.Error())
 	if err := m.live.SetAside(); err != nil {
 		return errors.Join(why, err)
@@ -78,7 +78,7 @@ func (m *StateMachine) Load() {
 	defer m.apply.Unlock()
 	err := m.state.load(m.store)
 	if errors.Is(err, store.ErrCorrupt) {
-		m.enterUnreadable(m.Applied(), err)
+		m.Recovery().enterUnreadable(m.Applied(), err)
 		return
 	}
 	if err != nil {

@@ -29,10 +29,16 @@ type Entries func(first, last uint64, visit func(*hraft.Log) error) error
 // errReplaced says that a snapshot replaced the store during the repair.
 var errReplaced = errors.New("a snapshot replaced the store during the repair")
 
+// Recovery replaces the store of a state machine: at a start, by a snapshot, and when it is damaged.
+type Recovery struct{ *StateMachine }
+
+// Recovery returns the part that replaces the store of a state machine: at a start, by a snapshot, and when it is damaged.
+func (m *StateMachine) Recovery() Recovery { return Recovery{m} }
+
 // Stream makes a checkpoint and returns it as a snapshot stream (R23) for another node's Adopt. It contains at least
 // everything applied so far. The caller must close it.
-func (m *StateMachine) Stream() (io.ReadCloser, error) {
-	return m.snapshots.Stream((&machineSnapshot{m, m.Applied()}).checkpoint)
+func (m Recovery) Stream() (io.ReadCloser, error) {
+	return m.snapshots.Stream((&machineSnapshot{m.StateMachine, m.Applied()}).checkpoint)
 }
 
 // Adopt replaces this node's store with that of another node (R18), while this node continues to apply entries. The stream
@@ -42,7 +48,7 @@ func (m *StateMachine) Stream() (io.ReadCloser, error) {
 // the old store or, once CURRENT has changed, with the new one, which is durable up to the applied index.
 //
 // If repaired is empty, the whole store was damaged and every database is recounted. An error leaves everything unchanged.
-func (m *StateMachine) Adopt(ctx context.Context, source io.Reader, repaired []Place, entries Entries) error {
+func (m Recovery) Adopt(ctx context.Context, source io.Reader, repaired []Place, entries Entries) error {
 	m.handles.RLock()
 	old := m.store
 	m.handles.RUnlock()
@@ -76,7 +82,7 @@ func (m *StateMachine) Adopt(ctx context.Context, source io.Reader, repaired []P
 
 // shadow returns a temporary machine for replaying this node's log into a replacement store. It keeps no database in
 // memory and has no watches. On a fatal error it panics with a *fatalError.
-func (m *StateMachine) shadow(fresh *store.Store, st *state) *StateMachine {
+func (m Recovery) shadow(fresh *store.Store, st *state) *StateMachine {
 	config := m.config
 	config.Fatal, config.MemoryBudgetBytes = nil, shadowBudgetBytes
 	shadow := newMachine(config)
@@ -108,13 +114,13 @@ func verifyDatabases(ctx context.Context, s *store.Store, st *state, places []Pl
 }
 
 // catchUp replays the log into the temporary machine until it is only a few entries behind the live one.
-func (m *StateMachine) catchUp(ctx context.Context, shadow *StateMachine, entries Entries) error {
+func (m Recovery) catchUp(ctx context.Context, shadow *StateMachine, entries Entries) error {
 	if err := m.WaitApplied(ctx, shadow.Applied()); err != nil {
 		return fmt.Errorf("wait until this node has applied index %d: %w", shadow.Applied(), err)
 	}
 	for range maxCatchUps {
 		left := m.Applied() - shadow.Applied()
-		if err := shadow.replay(ctx, m.Applied(), entries); err != nil {
+		if err := shadow.Recovery().replay(ctx, m.Applied(), entries); err != nil {
 			return err
 		}
 		if left <= catchUpEntries {
@@ -125,7 +131,7 @@ func (m *StateMachine) catchUp(ctx context.Context, shadow *StateMachine, entrie
 }
 
 // replay applies this node's log up to an index.
-func (m *StateMachine) replay(ctx context.Context, to uint64, entries Entries) error {
+func (m Recovery) replay(ctx context.Context, to uint64, entries Entries) error {
 	for m.Applied() < to {
 		if err := context.Cause(ctx); err != nil {
 			return err
@@ -147,7 +153,7 @@ func (m *StateMachine) replay(ctx context.Context, to uint64, entries Entries) e
 }
 
 // switchStore pauses Apply, replays the remaining entries into the temporary machine, and makes its store the live one.
-func (m *StateMachine) switchStore(old *store.Store, shadow *StateMachine, entries Entries) error {
+func (m Recovery) switchStore(old *store.Store, shadow *StateMachine, entries Entries) error {
 	if err := shadow.store.Flush(); err != nil { // flush now, so that little is left to flush while Apply is paused
 		return err
 	}
@@ -158,7 +164,7 @@ func (m *StateMachine) switchStore(old *store.Store, shadow *StateMachine, entri
 	if m.store != old {
 		return errReplaced
 	}
-	if err := shadow.replay(context.Background(), m.Applied(), entries); err != nil {
+	if err := shadow.Recovery().replay(context.Background(), m.Applied(), entries); err != nil {
 		return err
 	}
 	if shadow.Applied() != m.Applied() {

@@ -208,7 +208,7 @@ func TestAdopt_MakesWholeWhileTheLogGoesOn(t *testing.T) {
 				p.sick.Apply(late)
 			}
 			index, _ := p.mark()
-			if err := p.sick.Adopt(t.Context(), bytes.NewReader(raw), []Place{{Tenant: p.tenant}}, p.entries); err != nil {
+			if err := p.sick.Recovery().Adopt(t.Context(), bytes.NewReader(raw), []Place{{Tenant: p.tenant}}, p.entries); err != nil {
 				t.Fatal(err)
 			}
 			if p.sick.Integrity().Judge(Judgement{Index: index, Minority: []Place{{Tenant: p.tenant}}}) {
@@ -228,7 +228,7 @@ func TestAdopt_MakesWholeWhileTheLogGoesOn(t *testing.T) {
 
 func (p *pair) snapshotBytes() []byte {
 	p.t.Helper()
-	source, err := p.m.Stream()
+	source, err := p.m.Recovery().Stream()
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -246,7 +246,7 @@ func TestAdopt_RefusesAndLosesNothing(t *testing.T) {
 	raw := p.snapshotBytes()
 	torn := bytes.Clone(raw)
 	torn[len(torn)/2] ^= 1
-	damagedToo, err := p.sick.Stream()
+	damagedToo, err := p.sick.Recovery().Stream()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -255,14 +255,16 @@ func TestAdopt_RefusesAndLosesNothing(t *testing.T) {
 	places := []Place{{Tenant: p.tenant}}
 	gone := func(uint64, uint64, func(*hraft.Log) error) error { return hraft.ErrLogNotFound }
 	for name, adopt := range map[string]func() error{
-		"a torn stream":      func() error { return p.sick.Adopt(t.Context(), bytes.NewReader(torn), places, p.entries) },
-		"a cut-off stream":   func() error { return p.sick.Adopt(t.Context(), bytes.NewReader(raw[:len(raw)-9]), places, p.entries) },
-		"damaged there too":  func() error { return p.sick.Adopt(t.Context(), damagedToo, places, p.entries) },
-		"the caller gave up": func() error { return p.sick.Adopt(cancelled, bytes.NewReader(raw), places, p.entries) },
+		"a torn stream": func() error { return p.sick.Recovery().Adopt(t.Context(), bytes.NewReader(torn), places, p.entries) },
+		"a cut-off stream": func() error {
+			return p.sick.Recovery().Adopt(t.Context(), bytes.NewReader(raw[:len(raw)-9]), places, p.entries)
+		},
+		"damaged there too":  func() error { return p.sick.Recovery().Adopt(t.Context(), damagedToo, places, p.entries) },
+		"the caller gave up": func() error { return p.sick.Recovery().Adopt(cancelled, bytes.NewReader(raw), places, p.entries) },
 		"the log is gone": func() error {
 			p.both(p.write(p.other, 0, create(1, 1)))
 			before = dump(t, p.sick)
-			return p.sick.Adopt(t.Context(), bytes.NewReader(raw), places, gone)
+			return p.sick.Recovery().Adopt(t.Context(), bytes.NewReader(raw), places, gone)
 		},
 	} {
 		if err := adopt(); err == nil {
@@ -296,7 +298,7 @@ func TestAdopt_KilledAtAnyPoint(t *testing.T) {
 		t.Fatal(err)
 	}
 	crashes = append(crashes, mem.CrashClone(vfs.CrashCloneCfg{}))
-	if err := p.sick.Adopt(t.Context(), bytes.NewReader(raw), []Place{{Tenant: p.tenant}}, entries); err != nil {
+	if err := p.sick.Recovery().Adopt(t.Context(), bytes.NewReader(raw), []Place{{Tenant: p.tenant}}, entries); err != nil {
 		t.Fatal(err)
 	}
 	crashes = append(crashes, mem.CrashClone(vfs.CrashCloneCfg{}))

@@ -112,7 +112,7 @@ func TestScenario_SnapshotHoldsWhatWasApplied(t *testing.T) {
 	follower := openMachine(t, vfs.NewMem())
 	defer follower.Close()
 	meta, raw := snapshotBytes(t, leader.m)
-	if err := follower.restoreFrom(follower.Snapshots(), receive(t, follower, meta, raw)); err != nil {
+	if err := follower.Recovery().restoreFrom(follower.Snapshots(), receive(t, follower, meta, raw)); err != nil {
 		t.Fatal(err)
 	}
 	same(t, leader.m, follower)

@@ -101,7 +101,7 @@ func (m *StateMachine) Restore(source io.ReadCloser) error {
 	if err != nil {
 		return fmt.Errorf("restore a snapshot: %w", err)
 	}
-	fresh, st, err := m.build(source, dir)
+	fresh, st, err := m.Recovery().build(source, dir)
 	if err != nil {
 		return errors.Join(fmt.Errorf("restore a snapshot: %w", err), m.config.Store.Files().Remove(dir))
 	}
@@ -112,12 +112,12 @@ func (m *StateMachine) Restore(source io.ReadCloser) error {
 	if err := m.live.Point(dir); err != nil {
 		return errors.Join(fmt.Errorf("restore a snapshot: %w", err), fresh.Close())
 	}
-	m.swap(fresh, st)
+	m.Recovery().swap(fresh, st)
 	return nil
 }
 
 // build unpacks a snapshot stream into dir, opens it as a store, and loads and checks its state.
-func (m *StateMachine) build(source io.Reader, dir string) (*store.Store, *state, error) {
+func (m Recovery) build(source io.Reader, dir string) (*store.Store, *state, error) {
 	header, err := m.snapshots.Unpack(source, dir)
 	if err != nil {
 		return nil, nil, err
@@ -133,7 +133,7 @@ func (m *StateMachine) build(source io.Reader, dir string) (*store.Store, *state
 	return fresh, st, nil
 }
 
-func (m *StateMachine) checkRestored(fresh *store.Store, header snapshot.Header) (*state, error) {
+func (m Recovery) checkRestored(fresh *store.Store, header snapshot.Header) (*state, error) {
 	if applied, term := fresh.Applied(); applied != header.Applied || term != header.AppliedTerm {
 		return nil, fmt.Errorf("the snapshot's store is at index %d, term %d, but its header says index %d, term %d", applied, term, header.Applied, header.AppliedTerm)
 	}
@@ -151,7 +151,7 @@ func (m *StateMachine) checkRestored(fresh *store.Store, header snapshot.Header)
 }
 
 // checkCluster returns an error if the id is that of another cluster.
-func (m *StateMachine) checkCluster(id string) error {
+func (m Recovery) checkCluster(id string) error {
 	for _, own := range []string{m.config.ClusterID, m.ClusterID()} {
 		if id != "" && own != "" && id != own {
 			return fmt.Errorf("the snapshot is of cluster %s, this node belongs to cluster %s: "+
@@ -163,14 +163,14 @@ func (m *StateMachine) checkCluster(id string) error {
 
 // swap installs a store that contains entries this machine has not applied, and ends all watches because their outcomes
 // are unknown. It must not fail, because CURRENT already points at the new store. The caller holds handles and apply.
-func (m *StateMachine) swap(fresh *store.Store, st *state) {
+func (m Recovery) swap(fresh *store.Store, st *state) {
 	m.watches.EndAll(OutcomeSnapshot, st.clock.term)
 	m.replaceStore(fresh, st)
 }
 
 // replaceStore installs a new store, discards all state derived from the old one, and deletes the old one. Watches stay
 // active. The caller holds handles and apply.
-func (m *StateMachine) replaceStore(fresh *store.Store, st *state) {
+func (m Recovery) replaceStore(fresh *store.Store, st *state) {
 	old := m.store
 	if err := m.integrity.scrub.end(); err != nil {
 		m.config.Logger.Warn("could not close the scrub's view of the store", "error", err.Error())
@@ -201,20 +201,20 @@ func (m *StateMachine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots
 	if err != nil {
 		return fmt.Errorf("read the newest snapshot: %w", err)
 	}
-	if err := m.checkCluster(header.ClusterID); err != nil {
+	if err := m.Recovery().checkCluster(header.ClusterID); err != nil {
 		return err
 	}
 	behind := m.Applied() < header.Applied || m.StoreUnreadable() != nil && header.Applied > 0
 	if behind {
 		m.config.Logger.Warn("restoring the newest snapshot: the store is behind it", "applied", m.Applied(), "snapshot", header.Applied)
-		err := m.restoreFrom(snapshots, newest.ID)
+		err := m.Recovery().restoreFrom(snapshots, newest.ID)
 		if errors.Is(err, snapshot.ErrCorrupt) || errors.Is(err, store.ErrCorrupt) {
 			m.config.Logger.Error("the newest snapshot is damaged", "snapshot", newest.ID, "error", err.Error())
 			forgotten, failed := m.snapshots.Forget(newest, firstLogIndex, lastLogIndex)
 			if forgotten {
 				return m.BeforeStart(firstLogIndex, lastLogIndex, snapshots)
 			}
-			err = errors.Join(failed, m.startWithoutSnapshot(newest, header, err))
+			err = errors.Join(failed, m.Recovery().startWithoutSnapshot(newest, header, err))
 		}
 		if err != nil {
 			return err
@@ -235,7 +235,7 @@ func (m *StateMachine) BeforeStart(firstLogIndex, lastLogIndex uint64, snapshots
 
 // startWithoutSnapshot handles a store that is behind a snapshot which is itself corrupt. If the cluster has other nodes, the
 // machine starts in the unreadable state and waits for a repair; otherwise it returns an error.
-func (m *StateMachine) startWithoutSnapshot(newest *hraft.SnapshotMeta, header snapshot.Header, why error) error {
+func (m Recovery) startWithoutSnapshot(newest *hraft.SnapshotMeta, header snapshot.Header, why error) error {
 	if len(newest.Configuration.Servers) < 2 {
 		return unrepairable(why)
 	}
@@ -259,7 +259,7 @@ func newestHeader(snapshots hraft.SnapshotStore) (snapshot.Header, *hraft.Snapsh
 	return header, list[0], errors.Join(err, source.Close())
 }
 
-func (m *StateMachine) restoreFrom(snapshots hraft.SnapshotStore, id string) error {
+func (m Recovery) restoreFrom(snapshots hraft.SnapshotStore, id string) error {
 	_, source, err := snapshots.Open(id)
 	if err != nil {
 		return fmt.Errorf("open snapshot %s: %w", id, err)

@@ -81,7 +81,7 @@ func transfer(t rapid.TB, from, to *StateMachine) {
 	t.Helper()
 	take(t, from)
 	meta, raw := snapshotBytes(t, from)
-	if err := to.restoreFrom(to.Snapshots(), receive(t, to, meta, raw)); err != nil {
+	if err := to.Recovery().restoreFrom(to.Snapshots(), receive(t, to, meta, raw)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -189,7 +189,7 @@ func TestBeforeStart_HeadersAppliedCounts(t *testing.T) {
 	meta, raw := snapshotBytes(t, leader.m)
 	follower := openMachine(t, vfs.NewMem())
 	defer follower.Close()
-	if err := follower.restoreFrom(follower.Snapshots(), receive(t, follower, meta, raw)); err != nil {
+	if err := follower.Recovery().restoreFrom(follower.Snapshots(), receive(t, follower, meta, raw)); err != nil {
 		t.Fatal(err)
 	}
 	if follower.Applied() != index+1 {

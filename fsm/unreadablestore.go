@@ -28,7 +28,7 @@ func (m *StateMachine) StoreUnreadable() error {
 
 // StoreDamage returns the reason why the whole store must be replaced by another node's, or nil. Either the store is
 // unreadable, or a read or a background compaction has found a corrupt file.
-func (m *StateMachine) StoreDamage() error {
+func (m Recovery) StoreDamage() error {
 	if why := m.StoreUnreadable(); why != nil {
 		return why
 	}
@@ -42,7 +42,7 @@ func (m *StateMachine) StoreDamage() error {
 
 // enterUnreadable enters the unreadable state and raises the applied index to at least index. Tenants stay in the registry so
 // that their usage on this node is still reported, but all keys are removed from it. The caller holds apply.
-func (m *StateMachine) enterUnreadable(index uint64, why error) {
+func (m Recovery) enterUnreadable(index uint64, why error) {
 	m.config.Logger.Error("this node's store cannot be read: requests are rejected until it is replaced from another node", "index", index, "error", why.Error())
 	m.unreadableErr.Store(&why)
 	now := *m.published.Load()
@@ -81,7 +81,7 @@ func (m *StateMachine) show(now *published) {
 
 // skipEntries advances the applied index over entries without applying them. Each command gets ErrDamaged. The caller holds
 // apply.
-func (m *StateMachine) skipEntries(entries []*hraft.Log) []any {
+func (m Recovery) skipEntries(entries []*hraft.Log) []any {
 	answers := make([]any, len(entries))
 	now := *m.published.Load()
 	for i, entry := range entries {
@@ -102,7 +102,7 @@ func (m *StateMachine) skipEntries(entries []*hraft.Log) []any {
 
 // recoverCorruption recovers from the panic of a batch that hit corruption in the system space: it enters the unreadable
 // state and skips the entries. ApplyBatch defers it while holding apply.
-func (m *StateMachine) recoverCorruption(entries []*hraft.Log, answers *[]any) {
+func (m Recovery) recoverCorruption(entries []*hraft.Log, answers *[]any) {
 	p := recover()
 	if p == nil {
 		return
@@ -117,7 +117,7 @@ func (m *StateMachine) recoverCorruption(entries []*hraft.Log, answers *[]any) {
 
 // systemFailed handles a failed read of the system space outside Apply. Corruption puts the machine into the unreadable
 // state; any other error is fatal.
-func (m *StateMachine) systemFailed(err error) {
+func (m Recovery) systemFailed(err error) {
 	if !errors.Is(err, store.ErrCorrupt) {
 		m.fail(m.Applied(), err)
 	}
@@ -131,7 +131,7 @@ func (m *StateMachine) systemFailed(err error) {
 // ReportUnrepairable is called when the store is damaged and no other node has a copy. If the store is unreadable, it stops the
 // process with instructions for the operator, because a restart may rebuild the store from the snapshot. If the damage
 // is partial, the node keeps running and the instructions are returned as an error.
-func (m *StateMachine) ReportUnrepairable() error {
+func (m Recovery) ReportUnrepairable() error {
 	if why := m.StoreUnreadable(); why != nil {
 		m.fail(m.Applied(), unrepairable(why))
 	}

@@ -172,7 +172,7 @@ func (o *Output) write(w *recordWriter) error {
 	o.writeState(w)
 	o.writeEvents(w)
 	for _, id := range unique(o.log.schema) {
-		w.put(recordkey.Schema, id, o.made.g.schemaRecord(id))
+		w.put(recordkey.Schema, id, o.made.g.Schema().schemaRecord(id))
 	}
 	for _, id := range unique(o.log.nodes) {
 		record, err := o.made.node(NodeID(id))

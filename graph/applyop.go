@@ -92,15 +92,15 @@ func (m *mutation) applySchema(t *stringTable, o *op) error {
 	m.suspects.complete = false
 	switch o.code {
 	case opDropIndex:
-		return m.dropIndex(name, o.bytes)
+		return m.schemaChange().dropIndex(name, o.bytes)
 	case opDropConstraint:
-		return m.dropConstraint(name, o.bytes)
+		return m.schemaChange().dropConstraint(name, o.bytes)
 	}
 	d := o.index(t.strings).detached()
 	if o.code != opCreateConstraint {
-		return m.createIndex(d, o.bytes)
+		return m.schemaChange().createIndex(d, o.bytes)
 	}
-	return m.createConstraint(ConstraintDefinition{
+	return m.schemaChange().createConstraint(ConstraintDefinition{
 		Name: d.Name, Kind: o.constraint, Entity: o.entity, LabelOrType: d.LabelsOrTypes[0], Properties: d.Properties, PropertyType: o.allowed,
 	}, o.bytes)
 }

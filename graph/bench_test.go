@@ -139,7 +139,7 @@ func BenchmarkApply(b *testing.B) {
 func BenchmarkRead(b *testing.B) {
 	const nodes = 10_000
 	g := social(b, nodes, 5)
-	x, _ := g.Index("id")
+	x, _ := g.Schema().Index("id")
 	name, _ := g.PropertyKey("name")
 	kind, _ := g.Type("KNOWS")
 	types := []graph.Type{kind}

@@ -172,7 +172,7 @@ func sumOfColumn(g *graph.Graph, label string) (sum int64) {
 	if !hasLabel || !hasKey {
 		return 0
 	}
-	column := g.Column(l, key, graph.AsNumbers)
+	column := g.Columns().Column(l, key, graph.AsNumbers)
 	for s := g.Segments(l); s.Next(); {
 		cells := sure(column.Cells(&s, func() error { return nil }))
 		for row := range uint16(s.Rows()) {
@@ -190,19 +190,19 @@ func TestColumns_FollowAQueue(t *testing.T) {
 	const items = 5000
 	a := newAgeing(itemShapes[1], items)
 	sumOfColumn(a.draft.Graph(), "Item")
-	fresh := a.draft.Graph().ColumnBytes()
+	fresh := a.draft.Graph().Columns().ColumnBytes()
 	for range 5 {
 		g := a.repeat(items, func(i int) {
 			a.remove(a.items[i])
 			a.items[i] = a.create()
 		})
 		sumOfColumn(g, "Item")
-		if sumOfColumn(g, "Item"); g.ColumnBytes() > fresh*5/4 {
-			t.Fatalf("columns take %d bytes, and took %d", g.ColumnBytes(), fresh)
+		if sumOfColumn(g, "Item"); g.Columns().ColumnBytes() > fresh*5/4 {
+			t.Fatalf("columns take %d bytes, and took %d", g.Columns().ColumnBytes(), fresh)
 		}
 	}
-	if g := a.repeat(items, func(i int) { a.remove(a.items[i]) }); g.ColumnBytes() > 0 {
-		t.Errorf("the columns of no nodes take %d bytes", g.ColumnBytes())
+	if g := a.repeat(items, func(i int) { a.remove(a.items[i]) }); g.Columns().ColumnBytes() > 0 {
+		t.Errorf("the columns of no nodes take %d bytes", g.Columns().ColumnBytes())
 	}
 }
 

@@ -31,10 +31,10 @@ func loadCold(r Reader, meta Meta, known *ColdSchema) (*Graph, *coldRecords, err
 		g.state = known.state
 		g.token = known.token
 	} else {
-		if err := g.loadNames(r); err != nil {
+		if err := g.loader().loadNames(r); err != nil {
 			return nil, nil, err
 		}
-		if err := g.loadSchema(r); err != nil {
+		if err := g.loader().loadSchema(r); err != nil {
 			return nil, nil, err
 		}
 		state, err := LoadState(r)
@@ -43,7 +43,7 @@ func loadCold(r Reader, meta Meta, known *ColdSchema) (*Graph, *coldRecords, err
 		}
 		g.state = state
 		g.schema.endLoad()
-		g.compact()
+		g.compactor().compact()
 	}
 	g.token++ // Apply compares the names with these
 	return g, &coldRecords{

@@ -61,15 +61,21 @@ type columnName struct {
 	form  ColumnForm
 }
 
+// Columns keeps the values of single properties side by side, for scans.
+type Columns struct{ *Graph }
+
+// Columns returns the part that keeps the values of single properties side by side, for scans.
+func (g *Graph) Columns() Columns { return Columns{g} }
+
 // Column returns a column, for one scan of the label's Segments.
-func (g *Graph) Column(l Label, key PropertyKey, form ColumnForm) *Column {
+func (g Columns) Column(l Label, key PropertyKey, form ColumnForm) *Column {
 	all, name := g.columns, columnName{l, key, form}
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	all.clock++
 	if i := slices.IndexFunc(all.list, func(c *Column) bool { return c.name == name }); i >= 0 {
 		c := all.list[i]
-		if c.prune(g); !c.worn() {
+		if c.prune(g.Graph); !c.worn() {
 			c.used, all.list = all.clock, append(slices.Delete(all.list, i, i+1), c)
 			return c
 		}
@@ -85,13 +91,13 @@ func (g *Graph) Column(l Label, key PropertyKey, form ColumnForm) *Column {
 }
 
 // ColumnBytes returns the memory that the columns of the version's database take now. It is not part of MemoryBytes.
-func (g *Graph) ColumnBytes() uint64 { return g.columns.bytes.Load() }
+func (g Columns) ColumnBytes() uint64 { return g.columns.bytes.Load() }
 
 // columnLimit returns the memory at which columns stop growing.
-func (g *Graph) columnLimit() uint64 { return g.nodes.bytes/columnShare + columnSlackBytes }
+func (g Columns) columnLimit() uint64 { return g.nodes.bytes/columnShare + columnSlackBytes }
 
 // DropColumns frees the columns of the version's database. Scans that use them go on without.
-func (g *Graph) DropColumns() {
+func (g Columns) DropColumns() {
 	g.columns.mu.Lock()
 	defer g.columns.mu.Unlock()
 	for len(g.columns.list) > 0 {
@@ -121,7 +127,7 @@ func (c *Column) find(s *Segments) (cells *Cells, room bool) {
 		return cells, true
 	}
 	c.forget(all, s.first())
-	for c.cells != nil && all.bytes.Load() >= s.graph.columnLimit() {
+	for c.cells != nil && all.bytes.Load() >= s.graph.Columns().columnLimit() {
 		if !all.dropIdle() {
 			return nil, false
 		}
@@ -169,7 +175,7 @@ func (c *Column) prune(g *Graph) {
 	if set := itemAt(&g.labelSets, uint64(c.name.label)); set != nil {
 		pages = set.pages
 	}
-	if len(c.cells) <= int(pages.pages+pages.pages/8) && g.ColumnBytes() < g.columnLimit() {
+	if len(c.cells) <= int(pages.pages+pages.pages/8) && g.Columns().ColumnBytes() < g.Columns().columnLimit() {
 		return
 	}
 	for first := range c.cells {

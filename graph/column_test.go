@@ -33,7 +33,7 @@ func withFirst(t *testing.T, g *Graph, n int64) *Graph {
 }
 
 func allCells(g *Graph, key PropertyKey, form ColumnForm) (list []*Cells) {
-	column, segments := g.Column(0, key, form), g.Segments(0)
+	column, segments := g.Columns().Column(0, key, form), g.Segments(0)
 	for segments.Next() {
 		cells, _ := column.Cells(&segments, func() error { return nil })
 		list = append(list, cells)
@@ -43,9 +43,9 @@ func allCells(g *Graph, key PropertyKey, form ColumnForm) (list []*Cells) {
 
 func TestColumn_AWriteCostsOneSegment(t *testing.T) {
 	g := numbered(t, 1)
-	before, bytes := allCells(g, 0, AsNumbers), g.ColumnBytes()
+	before, bytes := allCells(g, 0, AsNumbers), g.Columns().ColumnBytes()
 	after := allCells(withFirst(t, g, 7), 0, AsNumbers)
-	if before[0].Integers[0] != 0 || after[0].Integers[0] != 7 || after[1] != before[1] || g.ColumnBytes() != bytes {
+	if before[0].Integers[0] != 0 || after[0].Integers[0] != 7 || after[1] != before[1] || g.Columns().ColumnBytes() != bytes {
 		t.Error("a write must replace the cells of its segment, and only those")
 	}
 }
@@ -56,8 +56,8 @@ func TestColumn_IsBoundedAndIdleOnesMakeRoom(t *testing.T) {
 	for key := range PropertyKey(keys) {
 		allCells(g, key, AsNumbers)
 	}
-	if most := g.MemoryBytes()/columnShare + 2*columnSlackBytes; g.ColumnBytes() > most || allCells(g, keys-1, AsNumbers)[0] != nil {
-		t.Fatalf("columns take %d bytes, want at most %d and no room for the last", g.ColumnBytes(), most)
+	if most := g.MemoryBytes()/columnShare + 2*columnSlackBytes; g.Columns().ColumnBytes() > most || allCells(g, keys-1, AsNumbers)[0] != nil {
+		t.Fatalf("columns take %d bytes, want at most %d and no room for the last", g.Columns().ColumnBytes(), most)
 	}
 	for range idleAfter {
 		allCells(g, keys-1, AsNumbers)
@@ -65,8 +65,8 @@ func TestColumn_IsBoundedAndIdleOnesMakeRoom(t *testing.T) {
 	if allCells(g, keys-1, AsNumbers)[1] == nil {
 		t.Error("the only column in use has no room")
 	}
-	if g.DropColumns(); g.ColumnBytes() != 0 {
-		t.Errorf("%d bytes are left", g.ColumnBytes())
+	if g.Columns().DropColumns(); g.Columns().ColumnBytes() != 0 {
+		t.Errorf("%d bytes are left", g.Columns().ColumnBytes())
 	}
 }
 
@@ -95,7 +95,7 @@ func TestColumn_ConcurrentVersionsSeeTheirOwn(t *testing.T) {
 					t.Errorf("%d has two codes", n)
 				}
 			}
-			base.DropColumns()
+			base.Columns().DropColumns()
 		})
 	}
 	group.Wait()

@@ -10,8 +10,13 @@ import (
 // Before a version is frozen, the pages that were written are compacted (docs/specs/reclaiming.md). The work depends only on what
 // was written. It changes neither ids nor the order of any read.
 
+// compactor gives back the memory of deleted entities in a private version.
+type compactor struct{ *Graph }
+
+func (g *Graph) compactor() compactor { return compactor{g} }
+
 // compact frees the memory that the writes since its last call have left unused.
-func (g *Graph) compact() {
+func (g compactor) compact() {
 	sparseNodes, sparseRelationships := g.sparseIDs(NodeEntity), g.sparseIDs(RelationshipEntity)
 	// Sets and adjacency follow their entities. Among dense ids they stay dense, which is quicker to read and to add to.
 	for _, p := range compactSpine(&g.nodes, g.token, true) {
@@ -39,20 +44,20 @@ func (g *Graph) compact() {
 	for kind := range g.names {
 		g.names[kind].compact(g.token)
 	}
-	if g.ColumnBytes() > 2*g.columnLimit() {
-		g.DropColumns()
+	if g.Columns().ColumnBytes() > 2*g.Columns().columnLimit() {
+		g.Columns().DropColumns()
 	}
 }
 
 // sparseIDs reports whether more than a quarter of the ids that were handed out are unused.
-func (g *Graph) sparseIDs(kind EntityKind) bool {
+func (g compactor) sparseIDs(kind EntityKind) bool {
 	if kind == NodeEntity {
 		return 4*g.meta.Nodes < 3*g.meta.NextNode
 	}
 	return 4*g.meta.Relationships < 3*g.meta.NextRelationship
 }
 
-func (g *Graph) compactSets(sets *table[idSet], merge bool) {
+func (g compactor) compactSets(sets *table[idSet], merge bool) {
 	compactTable(sets, func(s *idSet) {
 		g.setBytes -= s.pages.bytes
 		compactSpine(&s.pages, g.token, merge)

@@ -36,7 +36,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 	if err := checkNameBytes(definition.Name, definition.LabelsOrTypes, definition.Properties); err != nil {
 		return IndexDefinition{}, err
 	}
-	if err := d.m.g.readExisting(d.m.g.checkIndex(&definition)); err != nil {
+	if err := d.m.g.Schema().readExisting(d.m.g.schemaChecker().checkIndex(&definition)); err != nil {
 		return IndexDefinition{}, err
 	}
 	create := createUnbuilt
@@ -56,7 +56,7 @@ func (d *Draft) copyIndex(definition IndexDefinition) (IndexDefinition, error) {
 // createUnbuilt is the end of copyIndex for an index whose entries are built later.
 func createUnbuilt(d *Draft, definition *IndexDefinition) error {
 	bytes := uint64(0)
-	if x, known := d.m.g.indexOver(*definition); known || x.searched != nil { // a range index needs all of them
+	if x, known := d.m.g.Schema().indexOver(*definition); known || x.searched != nil { // a range index needs all of them
 		err := d.m.eachIn(x, func(_ uint64, properties fields) error {
 			bytes += x.entryBytes(properties)
 			return nil
@@ -78,7 +78,7 @@ func (d *Draft) CreateConstraint(definition ConstraintDefinition) (ConstraintDef
 	if err := checkNameBytes(definition.Name, []string{definition.LabelOrType}, definition.Properties); err != nil {
 		return ConstraintDefinition{}, err
 	}
-	if err := d.m.g.readExisting(d.m.g.checkConstraint(&definition)); err != nil {
+	if err := d.m.g.Schema().readExisting(d.m.g.schemaChecker().checkConstraint(&definition)); err != nil {
 		return ConstraintDefinition{}, err
 	}
 	d.m.locking.lockConstrained(definition.Entity, definition.LabelOrType) // before the check, which a holder may be about to satisfy
@@ -125,7 +125,7 @@ var constraintWords = [...]string{"constraint", "existence", "key", "type"}
 
 // buildOwned builds the index of a constraint or a rule, separately from the version.
 func (d *Draft) buildOwned(index IndexDefinition) (*Index, error) {
-	built, known := d.m.g.indexOver(index)
+	built, known := d.m.g.Schema().indexOver(index)
 	if !known {
 		return built, nil
 	}
@@ -188,7 +188,7 @@ func (d *Draft) drop(code byte, name, index string) error {
 		o.bytes = d.m.g.schema.at(i).bytes
 	}
 	d.nameLabels([]string{name})
-	d.m.g.readDefinition(name)
+	d.m.g.Schema().readDefinition(name)
 	_, err := d.run(o, strings)
 	if err == nil {
 		d.m.locking.lockDefinition(&IndexDefinition{Name: name})

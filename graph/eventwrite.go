@@ -231,12 +231,12 @@ func (s *eventSide) keysOf(entity EntityKind, name string) [][]string {
 	if known {
 		return keys
 	}
-	required := s.RequiredProperties(entity, name)
+	required := s.Schema().RequiredProperties(entity, name)
 	optional := func(property string) bool {
 		_, found := slices.BinarySearch(required, property)
 		return !found
 	}
-	for _, i := range s.usersOf(&catalog.indexUses, entity, name) {
+	for _, i := range s.Schema().usersOf(&catalog.indexUses, entity, name) {
 		if x := s.schema.at(i); x.constraint != "" && !slices.ContainsFunc(x.definition.Properties, optional) {
 			keys = append(keys, x.definition.Properties)
 		}

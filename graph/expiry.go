@@ -91,7 +91,7 @@ func (c *ConstraintDefinition) guards(rule *IndexDefinition) bool {
 
 // checkRule returns an error if a rule lacks its constraint.
 func checkRule(g *Graph, rule *IndexDefinition) error {
-	g.readSchema()
+	g.Schema().readSchema()
 	for c := range requiringConstraints(g, rule.Entity, rule.LabelsOrTypes[0]) {
 		if c.guards(rule) {
 			return nil

@@ -42,7 +42,7 @@ func ReadExpiry(g *Graph, nowMs int64) {
 		return
 	}
 	g.reads.readPause()
-	g.readSchema()
+	g.Schema().readSchema()
 	for _, rule := range ExpiryRules(g) {
 		var next *Bound
 		for id, dueMs := range rule.entries() {

@@ -64,7 +64,7 @@ func (g *Graph) Merged(choose func() bool) *Graph {
 			next.edges.bytes += owned.memory()
 		}
 	}
-	next.compact()
+	next.compactor().compact()
 	return &next
 }
 

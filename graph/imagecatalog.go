@@ -38,7 +38,7 @@ func catalogOf(g *Graph) imageCatalog {
 		ids = append(ids, constraint.ID)
 	}
 	for _, id := range unique(ids) {
-		c = append(c, catalogRecord{recordkey.Schema, recordkey.AppendID(nil, id), g.schemaRecord(id)})
+		c = append(c, catalogRecord{recordkey.Schema, recordkey.AppendID(nil, id), g.Schema().schemaRecord(id)})
 	}
 	for name, text := range g.state.All() {
 		c = append(c, catalogRecord{recordkey.State, []byte(name), append([]byte{recordFormat}, text...)})

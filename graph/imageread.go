@@ -59,8 +59,8 @@ func readImage(image io.Reader, limit ImageLimit) (*Graph, error) {
 		return nil, in.err
 	}
 	g.meta = meta
-	g.compact()
-	g.leaveSearches()
+	g.compactor().compact()
+	g.loader().leaveSearches()
 	g.schema.endLoad()
 	return g, nil
 }
@@ -258,7 +258,7 @@ func (in *imageReader) index(x *Index) {
 		return
 	}
 	if !complete {
-		if err := in.g.buildEntries(x); err != nil {
+		if err := in.g.loader().buildEntries(x); err != nil {
 			in.fail(err)
 		}
 		return

@@ -22,7 +22,7 @@ func (l ImageLimit) enforce(g *Graph, beside uint64) error {
 	found := g.MemoryBytes() + beside
 	for i := g.schema.len() - 1; i >= 0 && found > min(l.Bytes, l.WithSearches); i-- {
 		if x := g.schema.at(i); x.searched != nil && x.bytes > 0 && (x.whole() || x.progress.reserves) {
-			g.schema.empty(i, newProgress(g.coveredCount(x)), g.token)
+			g.schema.empty(i, newProgress(g.Schema().coveredCount(x)), g.token)
 			found = g.MemoryBytes() + beside
 		}
 	}

@@ -50,7 +50,7 @@ func TestImage_HasSearchIndexesWithoutDeletedValues(t *testing.T) {
 	if !bytes.Equal(image, imageOf(t, afterDeletions(t, -5).version)) {
 		t.Error("the image depends on deleted vectors")
 	}
-	if loaded := r.fromImage(t); loaded.Unbuilt(graph.NeedAll) || !bytes.Equal(imageOf(t, loaded), image) {
+	if loaded := r.fromImage(t); loaded.Schema().Unbuilt(graph.NeedAll) || !bytes.Equal(imageOf(t, loaded), image) {
 		t.Error("the loaded indexes differ")
 	}
 	for n := 0; n < len(image); n += 37 {

@@ -51,11 +51,11 @@ func (x *Index) DistinctEstimate() uint64 { return x.distinct }
 
 // IndexSubset returns an empty index like a range index of this version, and a function that copies the entry of an existing entity
 // into it and returns the memory for that. Reads of the subset are not tracked.
-func (g *Graph) IndexSubset(x *Index) (subset *Index, add func(id uint64) (bytes int64)) {
+func (g Schema) IndexSubset(x *Index) (subset *Index, add func(id uint64) (bytes int64)) {
 	subset = &Index{definition: x.definition, names: x.names, keys: x.keys}
 	return subset, func(id uint64) int64 {
 		var buffer [64]byte
-		values, _, ok := x.appendEntry(buffer[:0], fieldsOf(g, x.definition.Entity, id))
+		values, _, ok := x.appendEntry(buffer[:0], fieldsOf(g.Graph, x.definition.Entity, id))
 		if !ok {
 			return 0
 		}

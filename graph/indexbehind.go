@@ -31,7 +31,7 @@ type searchPace struct {
 // fallBehind drops the content of search index i, whose update was interrupted.
 func (m *mutation) fallBehind(i int, cause error) {
 	x := m.g.schema.at(i)
-	p := newProgress(m.g.coveredCount(x))
+	p := newProgress(m.g.Schema().coveredCount(x))
 	p.resumeFrom(m.search.base, x)
 	m.g.schema.empty(i, p, m.g.token)
 	m.search.interrupted = cause
@@ -42,7 +42,7 @@ func (p *progress) resumeFrom(version *Graph, x *Index) {
 	if version == nil {
 		return
 	}
-	if there := version.indexOf(x.definition.ID); there != nil && there.whole() {
+	if there := version.Schema().indexOf(x.definition.ID); there != nil && there.whole() {
 		p.resume.Store(&lastComplete{version, there})
 	}
 }
@@ -71,7 +71,7 @@ func (b *Build) resume(x *Index, last *lastComplete, pause func() error) error {
 func CarryIndexes(from, to *Graph, pause func() error) *Graph {
 	var ranges, searches []*Index
 	for x := range to.schema.unbuilt {
-		there := from.indexOf(x.definition.ID)
+		there := from.Schema().indexOf(x.definition.ID)
 		switch {
 		case there == nil || !there.whole() || x.progress.resume.Load() != nil:
 		case there.searched == nil:
@@ -93,7 +93,7 @@ func carry(from, to *Graph, indexes []*Index, pause func() error) *Graph {
 	}
 	if err := b.CatchUp(to, pause); err != nil {
 		for _, x := range indexes {
-			to.indexOf(x.definition.ID).progress.resumeFrom(from, x)
+			to.Schema().indexOf(x.definition.ID).progress.resumeFrom(from, x)
 		}
 		return to
 	}

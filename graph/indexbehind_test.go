@@ -76,7 +76,7 @@ func TestApply_LeavesInterruptedIndexesToABuild(t *testing.T) {
 			if follower.Meta() != leader.Meta() {
 				t.Fatalf("the follower has %+v, and the leader %+v", follower.Meta(), leader.Meta())
 			}
-			if follower.Unbuilt(graph.NeedAll) {
+			if follower.Schema().Unbuilt(graph.NeedAll) {
 				behind++
 			}
 			if rapid.Bool().Draw(t, "builds") {

@@ -37,7 +37,7 @@ const (
 )
 
 // Unbuilt reports whether one of the needed indexes is incomplete.
-func (g *Graph) Unbuilt(need IndexNeed) bool {
+func (g Schema) Unbuilt(need IndexNeed) bool {
 	for x := range g.schema.unbuilt {
 		if x.awaited() && (x.constraint != "" || x.definition.isRule() || need == NeedAll || need == NeedRanges && x.searched == nil) {
 			return true
@@ -48,7 +48,7 @@ func (g *Graph) Unbuilt(need IndexNeed) bool {
 
 // UnbuiltMark identifies the set of incomplete indexes: 0 if there are none. For versions with the same schema,
 // different sets have different marks, except for hash collisions.
-func (g *Graph) UnbuiltMark() uint64 {
+func (g Schema) UnbuiltMark() uint64 {
 	mark := uint64(0)
 	for x := range g.schema.unbuilt {
 		mark = (mark ^ (x.definition.ID + 1)) * 0x9e3779b97f4a7c15
@@ -79,7 +79,7 @@ func (b *Build) Run(pause func() error) error {
 	defer func() { b.requested = false }()
 	for _, x := range slices.Clone(b.indexes) {
 		p := x.progress
-		p.total.Store(b.at.coveredCount(x))
+		p.total.Store(b.at.Schema().coveredCount(x))
 		p.done.Store(0)
 		b.requested = p.requested
 		m := mutation{entities: entities{g: b.at}, progress: p, pause: func() error { return cmp.Or(pause(), b.checkMemory(x)) }}
@@ -127,7 +127,7 @@ func (b *Build) Apart(to *Graph, most int) (pages int) {
 // CatchUp updates the indexes for a later version. Indexes that were dropped meanwhile are dropped from the build.
 // pause may be nil.
 func (b *Build) CatchUp(to *Graph, pause func() error) error {
-	b.indexes = slices.DeleteFunc(b.indexes, func(x *Index) bool { return to.indexOf(x.definition.ID) == nil })
+	b.indexes = slices.DeleteFunc(b.indexes, func(x *Index) bool { return to.Schema().indexOf(x.definition.ID) == nil })
 	var nodes, relationships []*Index
 	for _, x := range b.indexes {
 		if x.definition.Entity == NodeEntity {

@@ -48,7 +48,7 @@ func TestIndex_IsBuiltBesideWrites(t *testing.T) {
 		t.Fatalf("created %+v, %v; want state IndexBuilding", made, err)
 	}
 	version := follow(t, base, d)
-	if _, found := version.Index("i"); found || !version.Unbuilt(graph.NeedAll) || version.Unbuilt(graph.NeedConstraints) {
+	if _, found := version.Schema().Index("i"); found || !version.Schema().Unbuilt(graph.NeedAll) || version.Schema().Unbuilt(graph.NeedConstraints) {
 		t.Fatal("an index over existing data was usable at once")
 	}
 	build, begun, pauses := graph.NewBuild(version), version, 0
@@ -63,7 +63,7 @@ func TestIndex_IsBuiltBesideWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 		version = follow(t, version, d)
-		if state := version.Indexes()[0]; state.State.String() != "POPULATING" || state.Percent <= 0 || state.Percent > 100 {
+		if state := version.Schema().Indexes()[0]; state.State.String() != "POPULATING" || state.Percent <= 0 || state.Percent > 100 {
 			t.Errorf("state while it is being built: %+v, want POPULATING", state)
 		}
 		return nil
@@ -81,17 +81,17 @@ func TestIndex_IsBuiltBesideWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, found := installed.Index("i")
+	x, found := installed.Schema().Index("i")
 	if !found || x.Len() != version.Meta().Nodes || installed.Meta() != version.Meta() {
 		t.Fatalf("found %v, %d entries for %d nodes", found, x.Len(), version.Meta().Nodes)
 	}
 	if got := nodeIDs(x.Seek([]value.Value{value.String("moved")})); len(got) != pauses {
 		t.Errorf("nodes that were changed meanwhile: %v, want %d", got, pauses)
 	}
-	if _, found := begun.Index("i"); found {
+	if _, found := begun.Schema().Index("i"); found {
 		t.Error("an older version got the index")
 	}
-	if state := installed.Indexes()[0]; state.State != graph.IndexOnline || state.Percent != 100 {
+	if state := installed.Schema().Indexes()[0]; state.State != graph.IndexOnline || state.Percent != 100 {
 		t.Errorf("state after the build: %+v, want IndexOnline and 100", state)
 	}
 	next := draftOn(installed)
@@ -110,7 +110,7 @@ func TestIndex_WithoutDataIsComplete(t *testing.T) {
 	if _, err := d.CreateIndex(graph.IndexDefinition{Name: "q", LabelsOrTypes: []string{"Q"}, Properties: []string{"x"}}); err != nil {
 		t.Fatal(err)
 	}
-	if _, found := follow(t, base, d).Index("q"); !found {
+	if _, found := follow(t, base, d).Schema().Index("q"); !found {
 		t.Error("an index without data is not complete at once")
 	}
 }
@@ -137,8 +137,8 @@ func TestIndex_DroppedWhileBuilt(t *testing.T) {
 		t.Fatal(err)
 	}
 	installed, err := build.Install()
-	if _, found := installed.Index("b"); err != nil || !found || len(installed.Indexes()) != 1 {
-		t.Errorf("found b %v of %v: %v", found, installed.Indexes(), err)
+	if _, found := installed.Schema().Index("b"); err != nil || !found || len(installed.Schema().Indexes()) != 1 {
+		t.Errorf("found b %v of %v: %v", found, installed.Schema().Indexes(), err)
 	}
 }
 
@@ -157,11 +157,11 @@ func TestIndex_IsCarriedOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	carried := graph.CarryIndexes(installed, writeQueue.Graph(), nil)
-	x, found := carried.Index("i")
+	x, found := carried.Schema().Index("i")
 	if !found || x.Len() != 101 || len(nodeIDs(x.Seek([]value.Value{value.Int(7)}))) != 2 {
 		t.Fatalf("found %v, %d entries; want 101, two of them with value 7", found, x.Len())
 	}
-	if _, found := writeQueue.Graph().Index("i"); found {
+	if _, found := writeQueue.Graph().Schema().Index("i"); found {
 		t.Error("the lane's original version was changed")
 	}
 	if graph.CarryIndexes(base, base, nil) != base {
@@ -170,7 +170,7 @@ func TestIndex_IsCarriedOver(t *testing.T) {
 
 	reader := graph.NewDraft(installed, graph.VersionID{Term: 1, Sequence: 99}, graph.DraftLimits{})
 	set := reader.Track()
-	tracked, _ := reader.Graph().Index("i")
+	tracked, _ := reader.Graph().Schema().Index("i")
 	nodeIDs(tracked.Seek([]value.Value{value.Int(8)}))
 	if set.Difference(installed, writeQueue.Graph()) != "" {
 		t.Error("an unchanged span counts as changed because the index is incomplete in the later version")
@@ -189,11 +189,11 @@ func TestConstraint_NeedsItsIndex(t *testing.T) {
 	if _, err := d.CreateConstraint(graph.ConstraintDefinition{Name: "c", LabelOrType: "P", Properties: []string{"x"}}); err != nil {
 		t.Fatal(err)
 	}
-	if d.Graph().Unbuilt(graph.NeedAll) {
+	if d.Graph().Schema().Unbuilt(graph.NeedAll) {
 		t.Fatal("the leader's version lacks the constraint's index")
 	}
 	follower := follow(t, base, d)
-	if !follower.Unbuilt(graph.NeedConstraints) || follower.Meta() != d.Graph().Meta() {
+	if !follower.Schema().Unbuilt(graph.NeedConstraints) || follower.Meta() != d.Graph().Meta() {
 		t.Fatalf("the follower has %+v, want %+v with an incomplete index", follower.Meta(), d.Graph().Meta())
 	}
 	write := draftOn(d.Graph())
@@ -225,7 +225,7 @@ func TestIndex_StopsOnErrorOfPause(t *testing.T) {
 	if _, err := d.CreateConstraint(graph.ConstraintDefinition{Name: "c", LabelOrType: "P", Properties: []string{"x"}}); !errors.Is(err, enough) {
 		t.Errorf("create a constraint: error %v, want that of pause", err)
 	}
-	if g := d.Graph(); !d.Empty() || len(g.Indexes()) != 0 || g.Meta().Bytes != base.Meta().Bytes {
+	if g := d.Graph(); !d.Empty() || len(g.Schema().Indexes()) != 0 || g.Meta().Bytes != base.Meta().Bytes {
 		t.Error("something was left behind")
 	}
 	d.OnLongWork(nil)

@@ -49,7 +49,7 @@ func (b *Build) checkMemory(filling *Index) error {
 	total := b.at.MemoryBytes()
 	for _, x := range b.indexes {
 		if x.searched != nil {
-			estimate := b.at.unbuiltBytes(b.at.indexOf(x.definition.ID))
+			estimate := b.at.Schema().unbuiltBytes(b.at.Schema().indexOf(x.definition.ID))
 			total += max(x.searched.memory(), estimate) - estimate
 		}
 	}

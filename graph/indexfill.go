@@ -37,7 +37,7 @@ func (x *Index) state() (IndexState, float64) {
 
 // coveredCount returns the number of entities with the labels or types of an index. Those with several labels count for
 // each.
-func (g *Graph) coveredCount(x *Index) uint64 {
+func (g Schema) coveredCount(x *Index) uint64 {
 	sets, n := g.covered(x.definition.Entity), uint64(0)
 	for _, name := range x.names {
 		n += setCount(sets, uint64(name))
@@ -46,7 +46,7 @@ func (g *Graph) coveredCount(x *Index) uint64 {
 }
 
 // covered returns the sets of the entities with each label or type.
-func (g *Graph) covered(entity EntityKind) *table[idSet] {
+func (g Schema) covered(entity EntityKind) *table[idSet] {
 	if entity == RelationshipEntity {
 		return &g.typeSets
 	}
@@ -55,7 +55,7 @@ func (g *Graph) covered(entity EntityKind) *table[idSet] {
 
 // eachCovered calls fn for all entities in memory with a label or type, given by its interned id, and their properties.
 func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64, properties fields) error) error {
-	c, n, size := setCursor{set: itemAt(m.g.covered(entity), uint64(name))}, uint64(0), 0
+	c, n, size := setCursor{set: itemAt(m.g.Schema().covered(entity), uint64(name))}, uint64(0), 0
 	for id, ok := c.next(); ok; id, ok = c.next() {
 		properties := fieldsOf(m.g, entity, id)
 		if n, size = n+1, size+max(len(properties.record), len(properties.properties)); m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {

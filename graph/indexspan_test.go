@@ -65,8 +65,8 @@ func TestIndex_SpansAgainstBruteForce(t *testing.T) {
 
 func walkSpan(t *testing.T, g *graph.Graph, nodes []spanNode, r *rand.Rand) {
 	t.Helper()
-	simple, _ := g.Index("a")
-	pair, _ := g.Index("ba")
+	simple, _ := g.Schema().Index("a")
+	pair, _ := g.Schema().Index("ba")
 	x, prefix, descending := simple, []value.Value(nil), r.IntN(2) == 0
 	keep := func(n spanNode) bool { return true }
 	order := func(m, n spanNode) int { return value.Compare(m.a, n.a) }

@@ -38,11 +38,11 @@ func TestTypedSchema_IsAppliedAndLoaded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if loaded.Meta() != d.Graph().Meta() || !reflect.DeepEqual(loaded.Constraints(), d.Graph().Constraints()) {
-		t.Errorf("loaded %+v with %+v, want %+v", loaded.Meta(), loaded.Constraints(), d.Graph().Meta())
+	if loaded.Meta() != d.Graph().Meta() || !reflect.DeepEqual(loaded.Schema().Constraints(), d.Graph().Schema().Constraints()) {
+		t.Errorf("loaded %+v with %+v, want %+v", loaded.Meta(), loaded.Schema().Constraints(), d.Graph().Meta())
 	}
 	for name, want := range map[string]uint64{"texts": 2, "points": 0} {
-		if x, ok := loaded.Index(name); !ok || x.Len() != want {
+		if x, ok := loaded.Schema().Index(name); !ok || x.Len() != want {
 			t.Errorf("the index %s does not have %d entries", name, want)
 		}
 	}

@@ -136,7 +136,7 @@ func (m *mutation) checkEntry(x *Index, id uint64, properties fields) error {
 	}
 	if m.g.reads != nil { // the error reveals the range
 		m.g.reads.span(x, string(values), string(values)+"\xff")
-		m.g.readDefinition(x.constraint)
+		m.g.Schema().readDefinition(x.constraint)
 	}
 	return &UniqueViolation{
 		Constraint: x.constraint, Entity: x.definition.Entity, Label: x.definition.LabelsOrTypes[0], Keys: x.definition.Properties, Values: list,

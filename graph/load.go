@@ -36,12 +36,12 @@ func LoadWithin(r Reader, maxMemoryBytes uint64) (*Graph, error) {
 	if err := m.loadRelationships(&bounded); err != nil {
 		return nil, fmt.Errorf("load relationships: %w", err)
 	}
-	g.compact()
-	if err := g.derive(); err != nil {
+	g.compactor().compact()
+	if err := g.loader().derive(); err != nil {
 		return nil, err
 	}
 	m.countFixed()
-	g.leaveSearches()
+	g.loader().leaveSearches()
 	g.schema.endLoad()
 	if err := compareMeta(meta, g.meta); err != nil {
 		return nil, err
@@ -58,10 +58,10 @@ func beginLoad(r Reader) (*Graph, Meta, error) {
 	meta, err := LoadMeta(r)
 	g := Empty()
 	if err == nil {
-		err = g.loadNames(r)
+		err = g.loader().loadNames(r)
 	}
 	if err == nil {
-		err = g.loadSchema(r)
+		err = g.loader().loadSchema(r)
 	}
 	if err == nil {
 		g.state, err = LoadState(r)
@@ -87,7 +87,7 @@ func (m *mutation) loadNodes(r Reader) error {
 		m.g.putNode(NodeID(id), record)
 		m.g.meta.Nodes, m.g.meta.NextNode = m.g.meta.Nodes+1, id+1
 		if m.g.meta.Nodes%recordsPerCompaction == 0 {
-			m.g.compact()
+			m.g.compactor().compact()
 		}
 		return nil
 	})
@@ -110,7 +110,7 @@ func (m *mutation) loadRelationships(r Reader) error {
 		m.putRelationship(RelationshipID(id), found, nil, properties, false, true)
 		m.g.meta.Relationships, m.g.meta.NextRelationship = m.g.meta.Relationships+1, id+1
 		if m.g.meta.Relationships%recordsPerCompaction == 0 {
-			m.g.compact()
+			m.g.compactor().compact()
 		}
 		return nil
 	})
@@ -128,9 +128,14 @@ func decodeEntityID(suffix, record []byte) (uint64, error) {
 	return id, checkRecordSize(len(record), maxStoredRecordBytes)
 }
 
+// loader fills a new version from stored records.
+type loader struct{ *Graph }
+
+func (g *Graph) loader() loader { return loader{g} }
+
 // derive makes the edges, the range indexes and the figures of a version whose pages are loaded, side by side. Each task reads
 // the pages and writes only its own result.
-func (g *Graph) derive() error {
+func (g loader) derive() error {
 	parts := g.usedParts()
 	var tasks errgroup.Group
 	tasks.SetLimit(min(runtime.GOMAXPROCS(0), maxLoadWorkers))
@@ -186,7 +191,7 @@ func compareMeta(stored, computed Meta) error {
 }
 
 // loadNames reads the interned names.
-func (g *Graph) loadNames(r Reader) error {
+func (g loader) loadNames(r Reader) error {
 	for kind := range g.names {
 		g.names[kind].ownFreed() // any may have been freed since a version that is still in memory
 	}
@@ -209,7 +214,7 @@ func (g *Graph) loadNames(r Reader) error {
 }
 
 // loadSchema reads the constraints and the definitions of the indexes, whose entries are still missing.
-func (g *Graph) loadSchema(r Reader) error {
+func (g loader) loadSchema(r Reader) error {
 	g.schema.token = g.token
 	err := r.Scan(recordkey.Schema, nil, func(suffix, record []byte) error {
 		id, err := recordkey.DecodeID(suffix)
@@ -221,7 +226,7 @@ func (g *Graph) loadSchema(r Reader) error {
 			return err
 		}
 		if constraint != nil {
-			return g.appendConstraint(constraint)
+			return g.schemaChecker().appendConstraint(constraint)
 		}
 		return g.loadIndex(*index)
 	})
@@ -232,8 +237,8 @@ func (g *Graph) loadSchema(r Reader) error {
 	return nil
 }
 
-func (g *Graph) loadIndex(d IndexDefinition) error {
-	x, known := g.indexOver(d)
+func (g loader) loadIndex(d IndexDefinition) error {
+	x, known := g.Schema().indexOver(d)
 	if !known {
 		return malformed("index %d uses an unknown name", d.ID)
 	}
@@ -246,12 +251,12 @@ func (g *Graph) loadIndex(d IndexDefinition) error {
 
 // leaveSearches leaves the incomplete vector and full-text indexes of a loaded version to a build beside the log, which takes longer
 // than loading the data. Those without data are complete.
-func (g *Graph) leaveSearches() {
+func (g loader) leaveSearches() {
 	for _, x := range g.schema.indexes {
 		if x.searched == nil || x.whole() {
 			continue
 		}
-		if n := g.coveredCount(x); n > 0 {
+		if n := g.Schema().coveredCount(x); n > 0 {
 			x.progress = newProgress(n)
 		} else {
 			x.progress = nil

@@ -13,7 +13,7 @@ type pagePart struct {
 
 // countPart returns the figures of the nodes and relationships in a part. While loading it gives large records their
 // digests; otherwise it only reads.
-func (g *Graph) countPart(part pagePart, loading bool) Meta {
+func (g loader) countPart(part pagePart, loading bool) Meta {
 	scan := Graph{names: g.names, schema: g.schema, state: g.state}
 	m := newMutation(&scan)
 	keeper := func(p *packed, slot uint64) *largeRecord {
@@ -38,7 +38,7 @@ func (g *Graph) countPart(part pagePart, loading bool) Meta {
 }
 
 // usedParts divides the pages of nodes and relationships into parts.
-func (g *Graph) usedParts() []pagePart {
+func (g loader) usedParts() []pagePart {
 	parts := make([]pagePart, (max(g.nodes.pages, g.relationships.pages)+partPages-1)/partPages)
 	var nodes, relationships uint64
 	for i := range parts {
@@ -64,8 +64,8 @@ func (m *Meta) addCounts(part Meta) {
 // RecomputeDigest computes the digest and storage size from the data. They must equal those of Meta.
 func (g *Graph) RecomputeDigest() (Digest, uint64) {
 	scan := Graph{names: g.names, schema: g.schema, state: g.state}
-	for _, part := range g.usedParts() {
-		scan.meta.addCounts(g.countPart(part, false))
+	for _, part := range g.loader().usedParts() {
+		scan.meta.addCounts(g.loader().countPart(part, false))
 	}
 	newMutation(&scan).countFixed()
 	return scan.meta.Digest, scan.meta.Bytes
@@ -93,9 +93,9 @@ func (m *mutation) countFixed() {
 		}
 	}
 	for _, x := range m.g.schema.indexes {
-		m.countSchema(x.definition.ID, appendIndexRecord(nil, x.definition), true)
+		m.schemaChange().countSchema(x.definition.ID, appendIndexRecord(nil, x.definition), true)
 	}
 	for _, c := range m.g.schema.defined().constraints.items {
-		m.countSchema(c.ID, appendConstraintRecord(nil, *c), true)
+		m.schemaChange().countSchema(c.ID, appendConstraintRecord(nil, *c), true)
 	}
 }

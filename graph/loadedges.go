@@ -31,7 +31,7 @@ type endFormat struct {
 // endPadding follows the last end, so that every field can be read and written as a word.
 const endPadding = 8
 
-func (g *Graph) endFormat() endFormat {
+func (g loader) endFormat() endFormat {
 	largest := edge{relationship: RelationshipID(g.meta.NextRelationship), other: NodeID(g.meta.NextNode)}
 	return endFormat{(bits.Len64(g.names[typeNames].end) + endBinBits + 7) / 8, widths{}.covering(largest)}
 }
@@ -63,9 +63,9 @@ func (f endFormat) edgeAt(ends []byte, at int) edge {
 // buildEdges returns the edges of all relationships, each page as one base, or a *NotFoundError if one ends at a missing node. While
 // it runs it takes two ends for a relationship: 16 bytes with up to 16 million ids and 63 types. The scratch memory of
 // pageBuilder adds 8 bytes for each end in the fullest bucket, and 24 for each at the node with the most.
-func (g *Graph) buildEdges() (spine[edgePage], error) {
+func (g loader) buildEdges() (spine[edgePage], error) {
 	var buckets table[bucket]
-	b := pageBuilder{graph: g, format: g.endFormat()}
+	b := pageBuilder{graph: g.Graph, format: g.endFormat()}
 	g.eachEnd(func(node NodeID, _ edge) { ownItem(&buckets, uint64(node)>>bucketBits, g.token).count++ })
 	g.eachEnd(func(node NodeID, e edge) {
 		k := itemAt(&buckets, uint64(node)>>bucketBits)
@@ -84,13 +84,13 @@ func (g *Graph) buildEdges() (spine[edgePage], error) {
 			}
 			part.items[i].ends = nil
 		}
-		compactSpine(&b.pages, g.token, g.sparseIDs(NodeEntity))
+		compactSpine(&b.pages, g.token, g.compactor().sparseIDs(NodeEntity))
 	}
 	return b.pages, nil
 }
 
 // eachEnd visits both ends of the relationships, by type and then by id.
-func (g *Graph) eachEnd(visit func(node NodeID, e edge)) {
+func (g loader) eachEnd(visit func(node NodeID, e edge)) {
 	for t := range g.names[typeNames].ids {
 		c := setCursor{set: itemAt(&g.typeSets, t)}
 		for id, ok := c.next(); ok; id, ok = c.next() {

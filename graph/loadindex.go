@@ -51,8 +51,8 @@ func eachLeaf(next func() (string, bool), leaf func(keys []byte, lengths []int))
 }
 
 // buildEntries completes a range index of a version that is being loaded, by sorting. It changes nothing but x.
-func (g *Graph) buildEntries(x *Index) error {
-	m := newMutation(g)
+func (g loader) buildEntries(x *Index) error {
+	m := newMutation(g.Graph)
 	keys := m.entryKeys(x)
 	slices.Sort(keys)
 	var doubled []uint64
@@ -71,7 +71,7 @@ func (g *Graph) buildEntries(x *Index) error {
 	}, b.addLeaf)
 	x.entries, x.progress = b.Tree(), nil
 	for _, id := range doubled { // NaN may occur many times
-		if err := m.checkEntry(x, id, fieldsOf(g, x.definition.Entity, id)); err != nil {
+		if err := m.checkEntry(x, id, fieldsOf(g.Graph, x.definition.Entity, id)); err != nil {
 			return err
 		}
 	}
@@ -81,7 +81,7 @@ func (g *Graph) buildEntries(x *Index) error {
 // entryKeys returns the keys of the entities that an index covers.
 func (m *mutation) entryKeys(x *Index) []string {
 	const chunkBytes = 64 << 10
-	keys := make([]string, 0, min(m.g.coveredCount(x), x.bytes/indexEntryBytes))
+	keys := make([]string, 0, min(m.g.Schema().coveredCount(x), x.bytes/indexEntryBytes))
 	var chunk strings.Builder
 	_ = m.eachIn(x, func(id uint64, properties fields) error { // nothing returns an error
 		var ok bool

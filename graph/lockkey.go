@@ -270,7 +270,7 @@ func (d *Draft) Outdated(later *Graph) bool {
 }
 
 func (g *Graph) hasEntry(w lockedWrite) bool {
-	x := g.indexOf(w.index)
+	x := g.Schema().indexOf(w.index)
 	if x == nil || !x.whole() {
 		return false
 	}

@@ -21,7 +21,7 @@ func (g *Graph) MemoryBytes() uint64 {
 		n := &g.names[i]
 		total += n.byID.pages.bytes + btree.Bytes(&n.byName, sizeOfKey)
 	}
-	return total + g.schemaBytes() + g.state.memoryBytes()
+	return total + g.Schema().schemaBytes() + g.state.memoryBytes()
 }
 
 // RequiredMemory returns MemoryBytes without the vector and full-text indexes, which a version can be used without.
@@ -33,7 +33,7 @@ func RequiredMemory(g *Graph) uint64 {
 		case x.whole():
 			total -= x.builtBytes()
 		default:
-			total -= g.unbuiltBytes(x)
+			total -= g.Schema().unbuiltBytes(x)
 		}
 	}
 	return total
@@ -51,7 +51,7 @@ func UnmeasuredMemory(g *Graph) (total uint64) {
 
 // unbuiltBytes estimates the memory of an incomplete index. It counts as if it were built, because it soon will be. The estimate of a
 // search index can be several times too high, so it decides only whether one is created: after a load or a failure, it is 0.
-func (g *Graph) unbuiltBytes(x *Index) uint64 {
+func (g Schema) unbuiltBytes(x *Index) uint64 {
 	if last := x.progress.resume.Load(); last != nil {
 		return last.index.searched.memory()
 	}

@@ -117,7 +117,7 @@ func (p *patterns) fit(g *Graph, kind EntityKind, id uint64) bool {
 }
 
 func (s *shape) fits(g *Graph, id uint64) bool {
-	if name, known := g.names[s.entity.names()].id(s.name); s.name != "" && !(known && g.belongsTo(s.entity, id, name)) {
+	if name, known := g.names[s.entity.names()].id(s.name); s.name != "" && !(known && g.Schema().belongsTo(s.entity, id, name)) {
 		return false
 	}
 	var buffer [128]byte

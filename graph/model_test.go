@@ -53,7 +53,7 @@ func (r *replicas) builds(t reporter) {
 			}
 		}
 	}
-	if r.build == nil || r.stamp%3 != 0 && !r.version.Unbuilt(graph.NeedConstraints) {
+	if r.build == nil || r.stamp%3 != 0 && !r.version.Schema().Unbuilt(graph.NeedConstraints) {
 		return
 	}
 	if err := r.build.CatchUp(r.version, nil); err != nil {
@@ -63,7 +63,7 @@ func (r *replicas) builds(t reporter) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.version, r.build = installed, nil; r.version.Unbuilt(graph.NeedConstraints) { // created after that build was started
+	if r.version, r.build = installed, nil; r.version.Schema().Unbuilt(graph.NeedConstraints) { // created after that build was started
 		r.builds(t)
 	}
 }
@@ -104,7 +104,7 @@ func (r *replicas) apply(t reporter, d *graph.Draft) {
 	r.cold.commit(cold)
 	r.built.commit(installed)
 	carried := graph.CarryIndexes(r.version, built, nil)
-	if carried != built && carried.Unbuilt(graph.NeedAll) != resident.Graph.Unbuilt(graph.NeedAll) {
+	if carried != built && carried.Schema().Unbuilt(graph.NeedAll) != resident.Graph.Schema().Unbuilt(graph.NeedAll) {
 		t.Fatal("the version that was built lacks an index that the applied one has")
 	}
 	if r.version = resident.Graph; r.stamp%2 == 0 {

@@ -150,7 +150,7 @@ func (m *mutation) end() { *m = mutation{digests: digester{hash: m.digests.hash}
 // settle links new relationships, compacts the pages, and adds the size and digest of the touched entities to meta.
 func (m *mutation) settle() error {
 	m.link()
-	m.g.compact()
+	m.g.compactor().compact()
 	meta := &m.g.meta
 	for _, id := range m.touched.nodes.list() {
 		record, err := m.node(NodeID(id))

@@ -17,10 +17,10 @@ func freeNames(t reporter, d *graph.Draft) {
 	t.Helper()
 	sure(0, d.FreeUnusedNames())
 	var pinned []string
-	for _, x := range d.Graph().Indexes() {
+	for _, x := range d.Graph().Schema().Indexes() {
 		pinned = slices.Concat(pinned, x.LabelsOrTypes, x.Properties)
 	}
-	for _, c := range d.Graph().Constraints() {
+	for _, c := range d.Graph().Schema().Constraints() {
 		pinned = append(append(pinned, c.LabelOrType), c.Properties...)
 	}
 	labels, types, keys := d.Graph().Names()

@@ -24,11 +24,17 @@ type pathCounter struct {
 	flat  []nodeSet // made so far
 }
 
+// Paths counts and follows paths without listing them.
+type Paths struct{ *Graph }
+
+// Paths returns the part that counts and follows paths without listing them.
+func (g *Graph) Paths() Paths { return Paths{g} }
+
 // CountPaths returns the number of paths that match a chain and take no relationship twice, or math.MaxUint64 if they are
 // more. It does not enumerate them: its time is at most proportional to nodes and relationships. It calls pause regularly
 // and returns its error. The version must not be tracked.
-func (g *Graph) CountPaths(c Chain, pause func() error) (n uint64, err error) {
-	p, first := pathCounter{graph: g, pause: pause}, c.Hops[0]
+func (g Paths) CountPaths(c Chain, pause func() error) (n uint64, err error) {
+	p, first := pathCounter{graph: g.Graph, pause: pause}, c.Hops[0]
 	back := Hop{first.Direction.Opposite(), first.Types, c.Labels}
 	switch len(c.Hops) {
 	case 1:
@@ -42,7 +48,7 @@ func (g *Graph) CountPaths(c Chain, pause func() error) (n uint64, err error) {
 }
 
 // CountPathsCost returns about how many nodes CountPaths visits, and how much memory it takes at most.
-func (g *Graph) CountPathsCost(c Chain) (nodes, bytes uint64) {
+func (g Paths) CountPathsCost(c Chain) (nodes, bytes uint64) {
 	_, words := g.flatWords()
 	nodes, bytes = uint64(g.edges.pages), 5*8*words // every page is looked at, and up to four sets are flat, with one as scratch
 	switch len(c.Hops) {
@@ -55,7 +61,7 @@ func (g *Graph) CountPathsCost(c Chain) (nodes, bytes uint64) {
 }
 
 // MostWith returns an upper bound for the number of nodes that have all of some labels.
-func (g *Graph) MostWith(labels []Label) uint64 {
+func (g Paths) MostWith(labels []Label) uint64 {
 	most := g.Meta().Nodes
 	for _, l := range labels {
 		most = min(most, g.LabelCount(l))
@@ -73,7 +79,7 @@ func (p *pathCounter) oneHop(labels []Label, h Hop) error {
 }
 
 func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
-	left, right, both := p.reach(back), p.reach(on), p.graph.Reach(common(back, on))
+	left, right, both := p.reach(back), p.reach(on), p.graph.Paths().Reach(common(back, on))
 	onlyLoops := back.Direction != Both && on.Direction == back.Direction.Opposite()
 	if !onlyLoops {
 		both.ends = p.flattened(both.ends)
@@ -120,7 +126,7 @@ func (p *pathCounter) throughSmall(page *edgePage, slots uint32) (others uint32)
 // threeHops counts for each relationship that the middle hop takes, from a node b to a node c.
 func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
 	left, middle, right := p.reach(back), p.reach(over), p.reach(on)
-	ways := p.graph.newWays()
+	ways := p.graph.Paths().newWays()
 	err := p.eachNode(over.Labels, func(a adjacency, c NodeID) (err error) {
 		ways.of(c).right, err = right.count(a, c, p.pause)
 		return err
@@ -170,9 +176,9 @@ type waysByNode struct {
 	values []waysOn
 }
 
-func (g *Graph) waysBytes() uint64 { return min(16*g.meta.NextNode, 2*24*g.meta.Nodes) }
+func (g Paths) waysBytes() uint64 { return min(16*g.meta.NextNode, 2*24*g.meta.Nodes) }
 
-func (g *Graph) newWays() waysByNode {
+func (g Paths) newWays() waysByNode {
 	if g.waysBytes() == 16*g.meta.NextNode {
 		return waysByNode{values: make([]waysOn, g.meta.NextNode)}
 	}
@@ -213,7 +219,7 @@ func common(a, b Hop) Hop {
 }
 
 func (p *pathCounter) reach(h Hop) Reach {
-	r := p.graph.Reach(h)
+	r := p.graph.Paths().Reach(h)
 	r.ends = p.flattened(r.ends)
 	return r
 }

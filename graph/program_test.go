@@ -164,7 +164,7 @@ func (p *program) setSeveral(d *graph.Draft, entity graph.EntityKind, id uint64,
 	}
 	count, done, err := d.TrySetProperties(entity, id, writes)
 	if !done {
-		if err == nil && len(d.Peek().Constraints()) == 0 {
+		if err == nil && len(d.Peek().Schema().Constraints()) == 0 {
 			err = errors.New("properties were not set, although there is no constraint")
 		}
 		return err
@@ -300,11 +300,11 @@ func (p *program) ddl(d *graph.Draft) error {
 	case 1:
 		_, err = d.CreateConstraint(graph.ConstraintDefinition{Entity: entity, LabelOrType: over, Properties: keys})
 	case 2:
-		if list := d.Graph().Indexes(); len(list) > 0 {
+		if list := d.Graph().Schema().Indexes(); len(list) > 0 {
 			err = d.DropIndex(list[p.choose(len(list))].Name)
 		}
 	case 3:
-		if list := d.Graph().Constraints(); len(list) > 0 {
+		if list := d.Graph().Schema().Constraints(); len(list) > 0 {
 			err = d.DropConstraint(list[p.choose(len(list))].Name)
 		}
 	}
@@ -322,7 +322,7 @@ func checkIndexes(g *graph.Graph, m *model) error {
 	if err != nil {
 		return err
 	}
-	for _, definition := range g.Indexes() {
+	for _, definition := range g.Schema().Indexes() {
 		if err := checkIndex(g, m, definition); err != nil {
 			return fmt.Errorf("index %s on %v %v: %w", definition.Name, definition.LabelsOrTypes, definition.Properties, err)
 		}
@@ -334,7 +334,7 @@ func checkIndex(g *graph.Graph, m *model, d graph.IndexDefinition) error {
 	if d.Kind != graph.RangeIndex {
 		return checkSearch(g, m, d)
 	}
-	x, _ := g.Index(d.Name)
+	x, _ := g.Schema().Index(d.Name)
 	entries := map[uint64][]value.Value{}
 	put := func(id uint64, properties map[string]value.Value) {
 		var values []value.Value

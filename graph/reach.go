@@ -20,9 +20,9 @@ type Reach struct {
 }
 
 // Reach resolves a hop. Nothing that it reads is recorded, so the version must not be tracked.
-func (g *Graph) Reach(h Hop) Reach {
+func (g Paths) Reach(h Hop) Reach {
 	g.mustBeUntracked()
-	r := Reach{g, h.Direction, h.Types, g.nodesWith(h.Labels)}
+	r := Reach{g.Graph, h.Direction, h.Types, g.nodesWith(h.Labels)}
 	if g.TypesCount(h.Types) == g.meta.Relationships { // no other type needs to be told apart
 		r.types = nil
 	}

@@ -222,7 +222,7 @@ func (l looks) index() look {
 	}
 	v, seek := value.Int(int64(l.r.IntN(6))), l.r.IntN(2) == 0
 	return look{fmt.Sprint("index from ", v, seek), never, func(g *graph.Graph) string {
-		x, ok := g.Index("by_age")
+		x, ok := g.Schema().Index("by_age")
 		switch {
 		case !ok:
 			return "none"
@@ -257,7 +257,7 @@ func (l looks) ranked() look {
 func (l looks) texts() look {
 	text, all, back := []string{"", "text", "text 1", "z"}[l.r.IntN(4)], l.r.IntN(2) == 0, l.r.IntN(2) == 0
 	return look{fmt.Sprint("index by ", text, all, back), always, func(g *graph.Graph) string {
-		x, ok := g.Index("by_age")
+		x, ok := g.Schema().Index("by_age")
 		switch {
 		case !ok:
 			return "none"
@@ -485,7 +485,7 @@ func TestReadSet_NamesWhatDiffers(t *testing.T) {
 		"a property":               {func(g *graph.Graph) { g.NodeProperty(7, id) }, set(7, "id", 9), "the property `id` of node 7"},
 		"a node":                   {func(g *graph.Graph) { g.HasNode(5) }, func(d *graph.Draft) error { return d.DeleteNode(5) }, "node 5"},
 		"relationships":            {func(g *graph.Graph) { g.Expand(1, graph.Outgoing, nil) }, func(d *graph.Draft) error { return d.DeleteRelationship(0) }, "the relationships of node 1"},
-		"a range":                  {func(g *graph.Graph) { x, _ := g.Index("by_day"); x.Seek([]value.Value{value.Int(7)}) }, person(7), "a range of the index `by_day`"},
+		"a range":                  {func(g *graph.Graph) { x, _ := g.Schema().Index("by_day"); x.Seek([]value.Value{value.Int(7)}) }, person(7), "a range of the index `by_day`"},
 		"a search": {search, func(d *graph.Draft) error {
 			_, err := d.SetNodeProperty(3, "text", value.String("new"))
 			return err

@@ -233,7 +233,7 @@ var memberWords = [...]string{labelNames: "nodes with the label", typeNames: "re
 // sets returns the entities of a label or type in both versions; nil for none.
 func (c *comparison) sets(kind nameKind, name nameRef) (inBase, inCurrent *idSet) {
 	was, is := c.resolve(kind, name)
-	return itemAt(c.base.covered(EntityKind(kind)), uint64(was)), itemAt(c.current.covered(EntityKind(kind)), uint64(is))
+	return itemAt(c.base.Schema().covered(EntityKind(kind)), uint64(was)), itemAt(c.current.Schema().covered(EntityKind(kind)), uint64(is))
 }
 
 func (c *comparison) scanned(r *searchReads, kind nameKind) bool {
@@ -250,7 +250,7 @@ func (c *comparison) counted(r *ReadSet, kind nameKind) bool {
 	})
 }
 
-func (g *Graph) indexOf(id uint64) *Index {
+func (g Schema) indexOf(id uint64) *Index {
 	if i := g.schema.position(id); i >= 0 {
 		return g.schema.at(i)
 	}

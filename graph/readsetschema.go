@@ -26,7 +26,7 @@ type indexName struct {
 }
 
 // readSchema records that all indexes or constraints were listed.
-func (g *Graph) readSchema() {
+func (g Schema) readSchema() {
 	if g.reads != nil {
 		g.reads.schema.all = true
 	}
@@ -40,14 +40,14 @@ func (r *ReadSet) readPause() {
 }
 
 // readDefinition records that the index or constraint with a name was looked for.
-func (g *Graph) readDefinition(name string) {
+func (g Schema) readDefinition(name string) {
 	if g.reads != nil && name != "" {
 		g.reads.noteName(&g.reads.schema.named, nameRef{name: name})
 	}
 }
 
 // readExisting records the index or constraint that an error reveals, and returns the error.
-func (g *Graph) readExisting(err error) error {
+func (g Schema) readExisting(err error) error {
 	if exists, ok := errors.AsType[*AlreadyExistsError](err); ok {
 		g.readDefinition(exists.Name)
 	}
@@ -77,13 +77,13 @@ func (c *comparison) definitions(r *schemaReads) bool {
 		return c.differs("the schema")
 	}
 	return r.named.each(func(name nameRef) bool {
-		was, existed := c.base.definitionID(name.name)
-		is, exists := c.current.definitionID(name.name)
+		was, existed := c.base.Schema().definitionID(name.name)
+		is, exists := c.current.Schema().definitionID(name.name)
 		return was == is && existed == exists || c.differs("the index or constraint `%s`", name.name)
 	})
 }
 
-func (g *Graph) definitionID(name string) (uint64, bool) {
+func (g Schema) definitionID(name string) (uint64, bool) {
 	if i := g.schema.index(name); i >= 0 {
 		return g.schema.at(i).definition.ID, true
 	}
@@ -101,7 +101,7 @@ func (c *comparison) spans(r *searchReads) bool {
 	current := CarryIndexes(c.base, c.current, nil)
 	var gone distinct[*IndexDefinition]
 	for _, s := range r.spans.list {
-		a, b := c.base.wholeIndex(s.index), current.wholeIndex(s.index)
+		a, b := c.base.Schema().wholeIndex(s.index), current.Schema().wholeIndex(s.index)
 		switch {
 		case s.index.Kind == VectorIndex || s.index.Kind == FulltextIndex:
 			if a == nil || b == nil || a != b && !a.searched.same(b.searched) {
@@ -126,7 +126,7 @@ func (c *comparison) spans(r *searchReads) bool {
 }
 
 // wholeIndex returns the index with a definition, or nil if it is missing or incomplete.
-func (g *Graph) wholeIndex(d *IndexDefinition) *Index {
+func (g Schema) wholeIndex(d *IndexDefinition) *Index {
 	if x := g.indexOf(d.ID); x != nil && x.whole() && x.definition.Name == d.Name {
 		return x
 	}
@@ -139,8 +139,8 @@ func (c *comparison) stillRequired(d *IndexDefinition) bool {
 	if c.base.meta.SchemaVersion == c.current.meta.SchemaVersion {
 		return true
 	}
-	now := c.current.RequiredProperties(d.Entity, d.LabelsOrTypes[0])
-	return !slices.ContainsFunc(c.base.RequiredProperties(d.Entity, d.LabelsOrTypes[0]), func(key string) bool { return !slices.Contains(now, key) })
+	now := c.current.Schema().RequiredProperties(d.Entity, d.LabelsOrTypes[0])
+	return !slices.ContainsFunc(c.base.Schema().RequiredProperties(d.Entity, d.LabelsOrTypes[0]), func(key string) bool { return !slices.Contains(now, key) })
 }
 
 // sameWithoutIndex compares the ranges of an index that one of the versions lacks, by the entries that changed entities would have.
@@ -152,26 +152,26 @@ func (c *comparison) sameWithoutIndex(d *IndexDefinition, all []indexSpan) bool 
 		}
 	}
 	spans = merged(spans)
-	was, _ := c.base.indexOver(*d)
-	is, _ := c.current.indexOver(*d)
+	was, _ := c.base.Schema().indexOver(*d)
+	is, _ := c.current.Schema().indexOver(*d)
 	return eachUnsharedEntity(c.base, c.current, d.Entity, func(id uint64) bool {
-		a, b := c.base.entryOf(was, id), c.current.entryOf(is, id)
+		a, b := c.base.Schema().entryOf(was, id), c.current.Schema().entryOf(is, id)
 		return bytes.Equal(a, b) || !among(spans, a) && !among(spans, b) || c.ignores(d.Entity, id)
 	})
 }
 
 // entryOf returns the values of an entity's entry in an index, or nil if it has none.
-func (g *Graph) entryOf(x *Index, id uint64) []byte {
+func (g Schema) entryOf(x *Index, id uint64) []byte {
 	if !g.belongsTo(x.definition.Entity, id, x.names[0]) {
 		return nil
 	}
-	if entry, _, ok := x.appendEntry(nil, fieldsOf(g, x.definition.Entity, id)); ok {
+	if entry, _, ok := x.appendEntry(nil, fieldsOf(g.Graph, x.definition.Entity, id)); ok {
 		return entry
 	}
 	return nil
 }
 
 // belongsTo reports whether an entity exists, and has a label or type.
-func (g *Graph) belongsTo(kind EntityKind, id uint64, name uint32) bool {
+func (g Schema) belongsTo(kind EntityKind, id uint64, name uint32) bool {
 	return itemAt(g.covered(kind), uint64(name)).has(id)
 }

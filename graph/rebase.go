@@ -145,7 +145,7 @@ const visitsPerChange = 2 * pageSize
 func (d *Draft) absorb(later *Graph) bool {
 	base, own := d.origin, d.Graph().Untracked()
 	if d.absorbed >= d.count || base.meta.SchemaVersion != later.meta.SchemaVersion || base.meta.SchemaVersion != own.meta.SchemaVersion ||
-		base.UnbuiltMark() != later.UnbuiltMark() || base.state != later.state || base.meta.Expiry.Pause != later.meta.Expiry.Pause {
+		base.Schema().UnbuiltMark() != later.Schema().UnbuiltMark() || base.state != later.state || base.meta.Expiry.Pause != later.meta.Expiry.Pause {
 		return false
 	}
 	var changed [2][]uint64

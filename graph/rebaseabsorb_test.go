@@ -70,7 +70,7 @@ func writeBeside(t *testing.T, r *rand.Rand, p *program, on *graph.Graph) *graph
 }
 
 func ages(g *graph.Graph) uint64 {
-	if x, ok := g.Index("by_age"); ok {
+	if x, ok := g.Schema().Index("by_age"); ok {
 		return x.Len()
 	}
 	return 0

@@ -104,7 +104,7 @@ func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has [
 // toggle adds an id to the set of a label or type, or removes it.
 func (m *mutation) toggle(entity EntityKind, name uint32, id uint64, in bool) {
 	g := m.g
-	s := ownItem(g.covered(entity), uint64(name), g.token)
+	s := ownItem(g.Schema().covered(entity), uint64(name), g.token)
 	g.setBytes -= s.pages.bytes
 	if in {
 		s.add(id, g.token)

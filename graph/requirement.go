@@ -15,7 +15,7 @@ type requirement struct {
 }
 
 // appendConstraint adds a constraint with a higher id than all others to the catalog.
-func (g *Graph) appendConstraint(d *ConstraintDefinition) error {
+func (g schemaChecker) appendConstraint(d *ConstraintDefinition) error {
 	c := g.schema.ownCatalog(g.token)
 	c.constraints = appended(c.constraints, d)
 	btree.Set(&c.constraintIDs, d.Name, d.ID, g.token)
@@ -33,7 +33,7 @@ func (g *Graph) appendConstraint(d *ConstraintDefinition) error {
 
 // requirementOf returns the requirement of a constraint. If the database does not know one of its names, that becomes
 // unknownName, and the result is false.
-func (g *Graph) requirementOf(c *ConstraintDefinition) (requirement, bool) {
+func (g schemaChecker) requirementOf(c *ConstraintDefinition) (requirement, bool) {
 	complete := true
 	resolve := func(kind nameKind, name string) uint32 {
 		id, known := g.names[kind].id(name)
@@ -109,7 +109,7 @@ func (m *mutation) checkRequirements() error {
 
 // checkRequirementsOf checks one entity. It ignores one that was deleted.
 func (m *mutation) checkRequirementsOf(entity EntityKind, id uint64) error {
-	requirements := m.g.requirementsOn(entity, id)
+	requirements := m.g.schemaChecker().requirementsOn(entity, id)
 	if len(requirements) == 0 {
 		return nil
 	}
@@ -124,7 +124,7 @@ func (m *mutation) checkRequirementsOf(entity EntityKind, id uint64) error {
 }
 
 // requirementsOn returns the positions of the requirements that cover an entity, if it exists.
-func (g *Graph) requirementsOn(entity EntityKind, id uint64) []int {
+func (g schemaChecker) requirementsOn(entity EntityKind, id uint64) []int {
 	uses := &g.schema.defined().requirementUses
 	if entity == NodeEntity {
 		return uses.addLabels(nil, g.nodeRecord(NodeID(id)))
@@ -138,7 +138,7 @@ func (g *Graph) requirementsOn(entity EntityKind, id uint64) []int {
 // missing returns the error for a missing property. It also adds what the error reveals to the read set.
 func (m *mutation) missing(d *requirement, at int, id uint64) error {
 	if r := m.g.reads; r != nil {
-		m.g.readDefinition(d.constraint)
+		m.g.Schema().readDefinition(d.constraint)
 		if d.entity == NodeEntity {
 			r.nodeLabels(NodeID(id))
 			r.setProperty(&r.nodes, ofNodes, id, d.properties[at])
@@ -156,7 +156,7 @@ func (m *mutation) validate(c *ConstraintDefinition) error {
 	if c.Kind == Unique {
 		return nil
 	}
-	d, _ := m.g.requirementOf(c)
+	d, _ := m.g.schemaChecker().requirementOf(c)
 	return m.eachCovered(d.entity, d.name, func(id uint64, properties fields) error {
 		if at := d.firstMissing(properties); at >= 0 {
 			return m.missing(&d, at, id)

@@ -17,7 +17,7 @@ func TestConstraint_Exists(t *testing.T) {
 	good := mustNode(t, d, []string{"P"}, "x", 1)
 	bare := mustNode(t, d, nil)
 	made, err := d.CreateConstraint(graph.ConstraintDefinition{Kind: graph.Exists, LabelOrType: "P", Properties: []string{"x"}})
-	if err != nil || made.OwnedIndex != "" || made.Type() != "NODE_PROPERTY_EXISTENCE" || len(d.Graph().Indexes()) != 0 {
+	if err != nil || made.OwnedIndex != "" || made.Type() != "NODE_PROPERTY_EXISTENCE" || len(d.Graph().Schema().Indexes()) != 0 {
 		t.Fatalf("constraint %+v, %v; want an existence constraint without an index", made, err)
 	}
 	violations := map[string]func() (graph.NodeID, error){
@@ -55,8 +55,8 @@ func TestConstraint_Exists(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustNode(t, d, []string{"P"})
-	if err := d.Check(); err != nil || len(d.Graph().Constraints()) != 0 {
-		t.Errorf("after dropping the constraint: error %v and constraints %v, want none", err, d.Graph().Constraints())
+	if err := d.Check(); err != nil || len(d.Graph().Schema().Constraints()) != 0 {
+		t.Errorf("after dropping the constraint: error %v and constraints %v, want none", err, d.Graph().Schema().Constraints())
 	}
 }
 
@@ -144,7 +144,7 @@ func (p *constraintProgram) step() error {
 }
 
 func (p *constraintProgram) define() error {
-	if list := p.d.Graph().Constraints(); len(list) > 0 && p.r.IntN(3) == 0 {
+	if list := p.d.Graph().Schema().Constraints(); len(list) > 0 && p.r.IntN(3) == 0 {
 		return p.d.DropConstraint(list[p.r.IntN(len(list))].Name)
 	}
 	c := graph.ConstraintDefinition{Kind: graph.ConstraintKind(p.r.IntN(3)), LabelOrType: p.word("A", "B"), Properties: []string{p.word("x", "y")}}
@@ -160,7 +160,7 @@ func (p *constraintProgram) define() error {
 
 // kept checks all entities of a version against its constraints.
 func kept(g *graph.Graph) bool {
-	for _, c := range g.Constraints() {
+	for _, c := range g.Schema().Constraints() {
 		seen := map[string]bool{}
 		for _, properties := range entitiesOf(g, c.Entity, c.LabelOrType) {
 			var key []byte

@@ -46,8 +46,14 @@ type sampleResult struct {
 	value float64
 }
 
+// Estimates estimates by samples how a version is connected, for the planner.
+type Estimates struct{ *Graph }
+
+// Estimates returns the part that estimates by samples how a version is connected, for the planner.
+func (g *Graph) Estimates() Estimates { return Estimates{g} }
+
 // sampled returns the kept result for two counts, or takes the sample.
-func (g *Graph) sampled(key sampleKey, first, second uint64, take func() float64) float64 {
+func (g Estimates) sampled(key sampleKey, first, second uint64, take func() float64) float64 {
 	rounded := func(n uint64) uint64 {
 		surplus := max(bits.Len64(n)-basisBits, 0)
 		return n >> surplus << surplus
@@ -101,7 +107,7 @@ func (s *idSet) sample(visit func(id uint64)) (n uint64) {
 }
 
 // meanOverEnds returns the mean of a measure over the nodes from which sampled relationships of a type go in a direction.
-func (g *Graph) meanOverEnds(t Type, d Direction, measure func(NodeID) float64) float64 {
+func (g Estimates) meanOverEnds(t Type, d Direction, measure func(NodeID) float64) float64 {
 	sum := 0.0
 	n := itemAt(&g.typeSets, uint64(t)).sample(func(id uint64) {
 		r, _ := g.relationshipAt(RelationshipID(id))
@@ -114,9 +120,9 @@ func (g *Graph) meanOverEnds(t Type, d Direction, measure func(NodeID) float64) 
 	return sum / float64(max(n, 1))
 }
 
-// EstimateLabelledEnds returns about what share of the relationships of a type are Outgoing or Incoming ones of a node with a
+// LabelledEnds returns about what share of the relationships of a type are Outgoing or Incoming ones of a node with a
 // label.
-func (g *Graph) EstimateLabelledEnds(t Type, d Direction, l Label) float64 {
+func (g Estimates) LabelledEnds(t Type, d Direction, l Label) float64 {
 	key := sampleKey{sampleLabelledEnds, d, xxhash.Sum64String(g.TypeName(t)), xxhash.Sum64String(g.LabelName(l))}
 	return g.sampled(key, setCount(&g.typeSets, uint64(t)), setCount(&g.labelSets, uint64(l)), func() float64 {
 		return g.meanOverEnds(t, d, func(id NodeID) float64 {
@@ -128,9 +134,9 @@ func (g *Graph) EstimateLabelledEnds(t Type, d Direction, l Label) float64 {
 	})
 }
 
-// EstimateEndNodes returns about how many nodes could have an Outgoing or Incoming relationship of a type: those with the
+// EndNodes returns about how many nodes could have an Outgoing or Incoming relationship of a type: those with the
 // rarest label that nine of ten such ends have, or all.
-func (g *Graph) EstimateEndNodes(t Type, d Direction) uint64 {
+func (g Estimates) EndNodes(t Type, d Direction) uint64 {
 	count := setCount(&g.typeSets, uint64(t))
 	return uint64(g.sampled(sampleKey{kind: sampleEndLabel, direction: d, of: xxhash.Sum64String(g.TypeName(t))}, count, g.meta.Nodes, func() float64 {
 		seen, fewest := map[Label]uint64{}, g.meta.Nodes
@@ -147,17 +153,17 @@ func (g *Graph) EstimateEndNodes(t Type, d Direction) uint64 {
 	}))
 }
 
-// EstimateEndDegree returns about how many Outgoing or Incoming relationships of a type the node has that a random one of them
+// EndDegree returns about how many Outgoing or Incoming relationships of a type the node has that a random one of them
 // belongs to. Hubs raise it far above the mean degree.
-func (g *Graph) EstimateEndDegree(t Type, d Direction) float64 {
+func (g Estimates) EndDegree(t Type, d Direction) float64 {
 	return g.sampled(sampleKey{kind: sampleEndDegree, direction: d, of: xxhash.Sum64String(g.TypeName(t))}, setCount(&g.typeSets, uint64(t)), 0, func() float64 {
 		return g.meanOverEnds(t, d, func(id NodeID) float64 { return float64(g.adjacencyOf(id).degree(d, t)) })
 	})
 }
 
-// EstimateEqualShare returns about what share of the nodes with a label have the same value of a property as a random one of
+// EqualShare returns about what share of the nodes with a label have the same value of a property as a random one of
 // those that have it.
-func (g *Graph) EstimateEqualShare(l Label, k PropertyKey) float64 {
+func (g Estimates) EqualShare(l Label, k PropertyKey) float64 {
 	count, uses := setCount(&g.labelSets, uint64(l)), uint64(0)
 	if at := itemAt(&g.keyUses, uint64(k)); at != nil {
 		uses = *at

@@ -124,8 +124,14 @@ func (x *Index) described() IndexDefinition {
 	return d
 }
 
+// Schema lists and finds the indexes and constraints of a version.
+type Schema struct{ *Graph }
+
+// Schema returns the part that lists and finds the indexes and constraints of a version.
+func (g *Graph) Schema() Schema { return Schema{g} }
+
 // Indexes returns the definitions of all indexes, sorted by id, with their current state on this node.
-func (g *Graph) Indexes() []IndexDefinition {
+func (g Schema) Indexes() []IndexDefinition {
 	g.readSchema()
 	list := make([]IndexDefinition, g.schema.len())
 	for i, x := range g.schema.indexes {
@@ -135,7 +141,7 @@ func (g *Graph) Indexes() []IndexDefinition {
 }
 
 // IndexesOver is Indexes for one label or type.
-func (g *Graph) IndexesOver(entity EntityKind, name string) []IndexDefinition {
+func (g Schema) IndexesOver(entity EntityKind, name string) []IndexDefinition {
 	positions := g.usersOf(&g.schema.defined().indexUses, entity, name)
 	list := make([]IndexDefinition, len(positions))
 	for at, i := range positions {
@@ -145,7 +151,7 @@ func (g *Graph) IndexesOver(entity EntityKind, name string) []IndexDefinition {
 }
 
 // usersOf returns the positions that use a label or type.
-func (g *Graph) usersOf(uses *nameUses, entity EntityKind, name string) []int {
+func (g Schema) usersOf(uses *nameUses, entity EntityKind, name string) []int {
 	if id, known := g.names[entity.names()].id(name); known {
 		return uses.of(nameID{entity.names(), id})
 	}
@@ -153,7 +159,7 @@ func (g *Graph) usersOf(uses *nameUses, entity EntityKind, name string) []int {
 }
 
 // VectorIndexes visits the definitions of the vector indexes by id, without their state. They must not be changed.
-func (g *Graph) VectorIndexes() iter.Seq[*IndexDefinition] {
+func (g Schema) VectorIndexes() iter.Seq[*IndexDefinition] {
 	return func(yield func(*IndexDefinition) bool) {
 		for _, i := range g.schema.defined().indexUses.of(kindName(VectorIndex)) {
 			if !yield(&g.schema.at(i).definition) {
@@ -164,7 +170,7 @@ func (g *Graph) VectorIndexes() iter.Seq[*IndexDefinition] {
 }
 
 // Constraints returns all constraints, sorted by id.
-func (g *Graph) Constraints() (list []ConstraintDefinition) {
+func (g Schema) Constraints() (list []ConstraintDefinition) {
 	g.readSchema()
 	for i, c := range g.schema.defined().constraints.items {
 		list = append(list, *c)
@@ -174,7 +180,7 @@ func (g *Graph) Constraints() (list []ConstraintDefinition) {
 }
 
 // RequiredProperties returns, sorted, the properties that existence and key constraints require of a label or type.
-func (g *Graph) RequiredProperties(entity EntityKind, name string) (keys []string) {
+func (g Schema) RequiredProperties(entity EntityKind, name string) (keys []string) {
 	c := g.schema.defined()
 	for _, i := range g.usersOf(&c.requirementUses, entity, name) {
 		if d := c.requirements.items[i]; d.allowed == 0 {
@@ -186,7 +192,7 @@ func (g *Graph) RequiredProperties(entity EntityKind, name string) (keys []strin
 }
 
 // Index returns the range, text or point index with this name, if it is complete.
-func (g *Graph) Index(name string) (*Index, bool) {
+func (g Schema) Index(name string) (*Index, bool) {
 	if i := g.schema.index(name); i >= 0 && g.schema.at(i).searched == nil && g.schema.at(i).whole() {
 		return g.handOut(g.schema.at(i)), true
 	}
@@ -195,17 +201,17 @@ func (g *Graph) Index(name string) (*Index, bool) {
 
 // NodeIndex returns the index over exactly these properties, in this order, of the nodes with a label, if it is
 // complete.
-func (g *Graph) NodeIndex(l Label, keys []PropertyKey) (*Index, bool) {
+func (g Schema) NodeIndex(l Label, keys []PropertyKey) (*Index, bool) {
 	return g.findIndex(NodeEntity, uint32(l), keys)
 }
 
 // RelationshipIndex returns the index over exactly these properties, in this order, of the relationships of a type, if
 // it is complete.
-func (g *Graph) RelationshipIndex(t Type, keys []PropertyKey) (*Index, bool) {
+func (g Schema) RelationshipIndex(t Type, keys []PropertyKey) (*Index, bool) {
 	return g.findIndex(RelationshipEntity, uint32(t), keys)
 }
 
-func (g *Graph) findIndex(entity EntityKind, name uint32, keys []PropertyKey) (*Index, bool) {
+func (g Schema) findIndex(entity EntityKind, name uint32, keys []PropertyKey) (*Index, bool) {
 	for _, i := range g.schema.over(entity, name) {
 		if x := g.schema.at(i); x.definition.Kind == RangeIndex && x.whole() && slices.Equal(x.keys, keys) {
 			return g.handOut(x), true
@@ -215,7 +221,7 @@ func (g *Graph) findIndex(entity EntityKind, name uint32, keys []PropertyKey) (*
 }
 
 // handOut returns an index for the readers of this version.
-func (g *Graph) handOut(x *Index) *Index {
+func (g Schema) handOut(x *Index) *Index {
 	if g.reads == nil {
 		return x
 	}

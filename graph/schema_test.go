@@ -46,7 +46,7 @@ func TestIndex_Ranges(t *testing.T) {
 	g := d.Graph()
 	label, _ := g.Label("P")
 	key, _ := g.PropertyKey("x")
-	x, ok := g.NodeIndex(label, []graph.PropertyKey{key})
+	x, ok := g.Schema().NodeIndex(label, []graph.PropertyKey{key})
 	if !ok || x.Len() != uint64(len(values)) || x.DistinctEstimate() != uint64(len(values))-1 {
 		t.Fatalf("index found %v, %d entries, %d distinct; want %d and one less", ok, x.Len(), x.DistinctEstimate(), len(values))
 	}
@@ -103,7 +103,7 @@ func TestIndex_Composite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, _ := g.Index("ab")
+	x, _ := g.Schema().Index("ab")
 	if got := nodeIDs(x.Seek([]value.Value{value.Int(1), value.Int(3)})); !slices.Equal(got, []graph.NodeID{3}) {
 		t.Errorf("seek 1, 3: got %v, want 3", got)
 	}
@@ -162,7 +162,7 @@ func TestConstraint_Unique(t *testing.T) {
 	if err := d.DropConstraint(made.Name); err != nil {
 		t.Fatal(err)
 	}
-	if g := d.Graph(); len(g.Indexes()) != 0 || len(g.Constraints()) != 0 {
+	if g := d.Graph(); len(g.Schema().Indexes()) != 0 || len(g.Schema().Constraints()) != 0 {
 		t.Fatal("the constraint left something behind")
 	}
 }
@@ -178,7 +178,7 @@ func TestConstraint_OnDuplicateData(t *testing.T) {
 	if !errors.As(err, &v) || v.Existing != 0 || v.Offending != 1 || !slices.Equal(v.Keys, []string{"id"}) || v.Values[0].Int() != 7 {
 		t.Fatalf("error %v, want a UniqueViolation of nodes 0 and 1 with id 7", err)
 	}
-	if after := d.Graph(); after.Meta() != before.Meta() || len(after.Indexes()) != 0 {
+	if after := d.Graph(); after.Meta() != before.Meta() || len(after.Schema().Indexes()) != 0 {
 		t.Fatal("a refused constraint left something behind")
 	}
 }

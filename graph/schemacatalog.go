@@ -106,7 +106,7 @@ func (c *catalog) removeConstraint(d *ConstraintDefinition) {
 func requiringConstraints(g *Graph, entity EntityKind, name string) iter.Seq[*ConstraintDefinition] {
 	return func(yield func(*ConstraintDefinition) bool) {
 		c := g.schema.defined()
-		for _, i := range g.usersOf(&c.requirementUses, entity, name) {
+		for _, i := range g.Schema().usersOf(&c.requirementUses, entity, name) {
 			if !yield(g.schema.constraint(c.requirements.items[i].constraint)) {
 				return
 			}

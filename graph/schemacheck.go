@@ -13,15 +13,20 @@ const maxIndexes, maxConstraints = 10_000, 10_000
 // LimitIndexes and LimitConstraints are the Limit of a *LimitError about the size of the schema.
 const LimitIndexes, LimitConstraints = "indexes in a database", "constraints in a database"
 
+// schemaChecker decides whether a version can take a new index or constraint.
+type schemaChecker struct{ *Graph }
+
+func (g *Graph) schemaChecker() schemaChecker { return schemaChecker{g} }
+
 // checkIndex returns an error for a definition that is malformed or already exists.
-func (g *Graph) checkIndex(d *IndexDefinition) error {
+func (g schemaChecker) checkIndex(d *IndexDefinition) error {
 	if err := g.checkDefinition(d); err != nil {
 		return err
 	}
 	uses := &g.schema.defined().indexUses
 	similar := uses.of(kindName(LookupIndex))
 	if d.Kind != LookupIndex {
-		similar = g.usersOf(uses, d.Entity, d.LabelsOrTypes[0])
+		similar = g.Schema().usersOf(uses, d.Entity, d.LabelsOrTypes[0])
 	}
 	for _, i := range similar {
 		have := &g.schema.at(i).definition
@@ -41,7 +46,7 @@ func (d *IndexDefinition) what() string {
 }
 
 // checkConstraint is checkIndex for a constraint.
-func (g *Graph) checkConstraint(d *ConstraintDefinition) error {
+func (g schemaChecker) checkConstraint(d *ConstraintDefinition) error {
 	if d.Kind.ownsIndex() {
 		index := d.index()
 		return g.checkIndex(&index)
@@ -51,7 +56,7 @@ func (g *Graph) checkConstraint(d *ConstraintDefinition) error {
 
 // checkExists checks a constraint without an index. There may also be an index, or a constraint of another kind, for
 // the same properties.
-func (g *Graph) checkExists(d *ConstraintDefinition) error {
+func (g schemaChecker) checkExists(d *ConstraintDefinition) error {
 	index := d.index()
 	if err := g.checkDefinition(&index); err != nil {
 		return err
@@ -65,7 +70,7 @@ func (g *Graph) checkExists(d *ConstraintDefinition) error {
 	if len(d.Properties) > 1 {
 		return &UnsupportedError{Feature: "an existence constraint over several properties (make one for each)"}
 	}
-	for have := range requiringConstraints(g, d.Entity, d.LabelOrType) {
+	for have := range requiringConstraints(g.Graph, d.Entity, d.LabelOrType) {
 		if have.Kind == d.Kind && slices.Equal(have.Properties, d.Properties) {
 			if have.PropertyType != d.PropertyType {
 				return &UnsupportedError{Feature: "a second type for a property (drop the constraint `" + have.Name + "` first)"}
@@ -93,7 +98,7 @@ func (k IndexKind) holds(settings *value.Map) bool {
 	return k != RangeIndex || allowed == ""
 }
 
-func (g *Graph) checkDefinition(d *IndexDefinition) error {
+func (g schemaChecker) checkDefinition(d *IndexDefinition) error {
 	if d.Name == "" || !d.Kind.takes(len(d.LabelsOrTypes), len(d.Properties)) || slices.Contains(d.LabelsOrTypes, "") || slices.Contains(d.Properties, "") {
 		return malformed("an index or constraint without a name, label or property")
 	}
@@ -101,7 +106,7 @@ func (g *Graph) checkDefinition(d *IndexDefinition) error {
 }
 
 // checkRoom checks the limits for another index, another constraint, or both.
-func (g *Graph) checkRoom(index, constraint bool) error {
+func (g schemaChecker) checkRoom(index, constraint bool) error {
 	switch {
 	case index && g.schema.len() >= maxIndexes:
 		return &LimitError{Limit: LimitIndexes, Max: maxIndexes, Found: maxIndexes + 1}
@@ -112,7 +117,7 @@ func (g *Graph) checkRoom(index, constraint bool) error {
 }
 
 // checkName returns an error if an index or constraint already has the name.
-func (g *Graph) checkName(name string) error {
+func (g schemaChecker) checkName(name string) error {
 	if i := g.schema.index(name); i >= 0 {
 		return &AlreadyExistsError{What: g.schema.at(i).definition.what(), Name: name}
 	}

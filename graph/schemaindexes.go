@@ -196,7 +196,7 @@ func (x *Index) builtBytes() uint64 {
 const definitionBytes = 128
 
 // schemaBytes returns the memory of all indexes and constraints.
-func (g *Graph) schemaBytes() uint64 {
+func (g Schema) schemaBytes() uint64 {
 	s := &g.schema
 	total := s.defined().treeBytes() + uint64(s.len())*uint64(unsafe.Sizeof(Index{})+definitionBytes) +
 		uint64(len(s.defined().constraints.items))*uint64(unsafe.Sizeof(ConstraintDefinition{})+definitionBytes)

@@ -90,7 +90,7 @@ func TestSchema_StaysConsistentInEveryVersion(t *testing.T) {
 		}
 		changed := schemaDifference(base, g)
 		for id := range g.meta.NextSchema {
-			if differs := (base.schemaRecord(id) == nil) != (g.schemaRecord(id) == nil); differs != slices.Contains(changed, id) {
+			if differs := (base.Schema().schemaRecord(id) == nil) != (g.Schema().schemaRecord(id) == nil); differs != slices.Contains(changed, id) {
 				t.Fatalf("record %d differs: %v, but the difference is %v", id, differs, changed)
 			}
 		}

@@ -12,10 +12,15 @@ import (
 // schemaKeyBytes is the length of a schema record's key without tenant and database.
 const schemaKeyBytes = entityKeyBytes
 
+// schemaChange creates and drops indexes and constraints in the version of a mutation.
+type schemaChange struct{ *mutation }
+
+func (m *mutation) schemaChange() schemaChange { return schemaChange{m} }
+
 // createIndex creates an index. bytes is the storage size of its entries, since no data is visited here. Without data
 // the index is complete; otherwise it is built later. The names are interned and the id is set here.
-func (m *mutation) createIndex(d IndexDefinition, bytes uint64) error {
-	if err := m.g.checkIndex(&d); err != nil {
+func (m schemaChange) createIndex(d IndexDefinition, bytes uint64) error {
+	if err := m.g.schemaChecker().checkIndex(&d); err != nil {
 		return err
 	}
 	if err := m.settle(); err != nil {
@@ -26,7 +31,7 @@ func (m *mutation) createIndex(d IndexDefinition, bytes uint64) error {
 		return err
 	}
 	x.bytes = bytes
-	if count := m.g.coveredCount(x); m.cold == nil && count > 0 {
+	if count := m.g.Schema().coveredCount(x); m.cold == nil && count > 0 {
 		x.progress = newProgress(count)
 		x.progress.reserves = true
 		x.progress.requested = m.decides && !m.copies
@@ -41,7 +46,7 @@ func (m *mutation) createIndex(d IndexDefinition, bytes uint64) error {
 
 // createConstraint creates a constraint and, if it needs one, its index, like createIndex. The draft has already
 // checked the data.
-func (m *mutation) createConstraint(d ConstraintDefinition, bytes uint64) error {
+func (m schemaChange) createConstraint(d ConstraintDefinition, bytes uint64) error {
 	d.OwnedIndex = ""
 	if d.Kind.ownsIndex() {
 		if err := m.createIndex(d.index(), bytes); err != nil {
@@ -55,12 +60,12 @@ func (m *mutation) createConstraint(d ConstraintDefinition, bytes uint64) error 
 	d.Properties = slices.Clone(d.Properties)
 	m.g.meta.NextSchema++
 	m.countSchema(d.ID, appendConstraintRecord(nil, d), true)
-	return m.g.appendConstraint(&d)
+	return m.g.schemaChecker().appendConstraint(&d)
 }
 
 // prepareExists does what createIndex does, for a constraint without an index.
-func (m *mutation) prepareExists(d *ConstraintDefinition, bytes uint64) error {
-	if err := m.g.checkExists(d); err != nil {
+func (m schemaChange) prepareExists(d *ConstraintDefinition, bytes uint64) error {
+	if err := m.g.schemaChecker().checkExists(d); err != nil {
 		return err
 	}
 	if bytes != 0 {
@@ -89,7 +94,7 @@ func (d *ConstraintDefinition) index() IndexDefinition {
 }
 
 // newIndex interns an index's names and sets its id.
-func (m *mutation) newIndex(d IndexDefinition) (*Index, error) {
+func (m schemaChange) newIndex(d IndexDefinition) (*Index, error) {
 	d = d.clone()
 	d.ID = m.g.meta.NextSchema
 	x := &Index{token: m.g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d), nextDue: newNextDue(&d)}
@@ -112,7 +117,7 @@ func (m *mutation) newIndex(d IndexDefinition) (*Index, error) {
 
 // indexOver returns an empty index with the interned ids of its names, and whether all are known. Those that are not have
 // unknownName, which no entity has.
-func (g *Graph) indexOver(d IndexDefinition) (*Index, bool) {
+func (g Schema) indexOver(d IndexDefinition) (*Index, bool) {
 	x, known := &Index{token: g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d), nextDue: newNextDue(&d)}, true
 	for _, name := range d.LabelsOrTypes {
 		id, found := g.names[d.Entity.names()].id(name)
@@ -139,7 +144,7 @@ func unique(ids []uint64) []uint64 {
 }
 
 // putIndex adds an index.
-func (m *mutation) putIndex(x *Index) {
+func (m schemaChange) putIndex(x *Index) {
 	m.g.schema.addIndex(x, m.g.token)
 	m.g.meta.NextSchema++
 	m.g.meta.Bytes += x.bytes
@@ -148,7 +153,7 @@ func (m *mutation) putIndex(x *Index) {
 }
 
 // countSchema adds the size and digest of a schema record to meta, or subtracts them.
-func (m *mutation) countSchema(id uint64, record []byte, added bool) {
+func (m schemaChange) countSchema(id uint64, record []byte, added bool) {
 	meta := &m.g.meta
 	if m.log != nil {
 		m.log.schema = append(m.log.schema, id)
@@ -164,7 +169,7 @@ func (m *mutation) countSchema(id uint64, record []byte, added bool) {
 }
 
 // dropIndex drops an index that no constraint owns. bytes is the size of its entries.
-func (m *mutation) dropIndex(name string, bytes uint64) error {
+func (m schemaChange) dropIndex(name string, bytes uint64) error {
 	i := m.g.schema.index(name)
 	if i < 0 {
 		return &NotFoundError{What: "index", Name: name}
@@ -179,7 +184,7 @@ func (m *mutation) dropIndex(name string, bytes uint64) error {
 	return nil
 }
 
-func (m *mutation) removeIndex(i int, bytes uint64) error {
+func (m schemaChange) removeIndex(i int, bytes uint64) error {
 	if err := m.settle(); err != nil {
 		return err
 	}
@@ -195,7 +200,7 @@ func (m *mutation) removeIndex(i int, bytes uint64) error {
 }
 
 // dropConstraint drops a constraint and, if it has one, its index.
-func (m *mutation) dropConstraint(name string, bytes uint64) error {
+func (m schemaChange) dropConstraint(name string, bytes uint64) error {
 	d := m.g.schema.constraint(name)
 	if d == nil {
 		return &NotFoundError{What: "constraint", Name: name}
@@ -215,7 +220,7 @@ func (m *mutation) dropConstraint(name string, bytes uint64) error {
 }
 
 // schemaRecord returns the record of an index or constraint, or nil if it does not exist.
-func (g *Graph) schemaRecord(id uint64) []byte {
+func (g Schema) schemaRecord(id uint64) []byte {
 	if x := g.indexOf(id); x != nil {
 		return appendIndexRecord(nil, x.definition)
 	}

@@ -25,7 +25,7 @@ type Search struct {
 // Search returns the vector or full-text index with this name. A search counts as having read the whole index. The error
 // is a *NotFoundError, a *SearchKindError, or wraps ErrBuilding or ErrIndexTooLarge.
 func (g *Graph) Search(name string, kind IndexKind) (Search, error) {
-	g.readDefinition(name)
+	g.Schema().readDefinition(name)
 	i := g.schema.index(name)
 	if i < 0 {
 		return Search{}, &NotFoundError{What: "index", Name: name}

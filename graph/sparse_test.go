@@ -128,7 +128,7 @@ func checkBulkReads(t *testing.T, g *graph.Graph, m *model) {
 		for id := range m.nodes {
 			want += paths(id, len(chain.Hops))
 		}
-		if got := sure(g.CountPaths(chain, func() error { return nil })); got != want {
+		if got := sure(g.Paths().CountPaths(chain, func() error { return nil })); got != want {
 			t.Fatalf("%d paths of %d hops, want %d", got, len(chain.Hops), want)
 		}
 	}

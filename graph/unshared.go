@@ -30,7 +30,7 @@ func (g *Graph) BytesBeyond(other *Graph) (bytes uint64) {
 // entry that it has changed may have copied a leaf, however close the entities are to each other.
 func (d *Draft) PageBytes() uint64 {
 	const leafBytes = 1 << 10
-	return d.Graph().BytesBeyond(d.origin) + min(d.m.cost.entries*leafBytes, d.origin.schemaBytes()) + uint64(cap(d.ops)-len(d.ops))
+	return d.Graph().BytesBeyond(d.origin) + min(d.m.cost.entries*leafBytes, d.origin.Schema().schemaBytes()) + uint64(cap(d.ops)-len(d.ops))
 }
 
 // sharedBytes returns the memory of the large records that are the very same in another version.

@@ -96,11 +96,11 @@ func (s *viewSync) defineIndexes() error {
 			d.Settings = nil
 		}
 		s.m.g.meta.NextSchema = d.ID
-		made, err := s.m.newIndex(d)
+		made, err := s.m.schemaChange().newIndex(d)
 		if err != nil {
 			return err
 		}
-		s.m.putIndex(made)
+		s.m.schemaChange().putIndex(made)
 		s.m.g.meta.SchemaVersion++
 		if err := s.step(0); err != nil {
 			return err
@@ -161,7 +161,7 @@ func (s *viewSync) cursorsFor(r boundRule) []NodeCursor {
 	var best *Index
 	var sought []value.Value
 	for i, c := range r.conditions {
-		x, exists := s.source.NodeIndex(label, r.conditionKeys[i:i+1])
+		x, exists := s.source.Schema().NodeIndex(label, r.conditionKeys[i:i+1])
 		if exists && (best == nil || x.distinct > best.distinct) {
 			best, sought = x, c.values
 		}

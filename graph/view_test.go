@@ -28,16 +28,16 @@ func must[T any](v T, err error) T {
 // viewText describes what readers can learn of a graph beyond its entities: figures, names, index entries and search results.
 func viewText(g *graph.Graph) string {
 	meta := g.Meta()
-	text := fmt.Sprintln(graphText(g), meta.Digest, meta.Nodes, meta.Relationships, meta.Bytes, meta.Expiry, g.Constraints(), graph.StateOf(g).Empty())
+	text := fmt.Sprintln(graphText(g), meta.Digest, meta.Nodes, meta.Relationships, meta.Bytes, meta.Expiry, g.Schema().Constraints(), graph.StateOf(g).Empty())
 	labels, types, keys := g.Names()
 	for _, names := range []func(func(string, bool) bool){labels, types, keys} {
 		for name, used := range names {
 			text += fmt.Sprintln(name, used, g.RecentlyFreed(name))
 		}
 	}
-	for _, d := range g.Indexes() {
+	for _, d := range g.Schema().Indexes() {
 		text += fmt.Sprintln(d.ID, d.Name, d.State, d.OwningConstraint, d.Settings.Len())
-		if x, isRange := g.Index(d.Name); isRange {
+		if x, isRange := g.Schema().Index(d.Name); isRange {
 			text += fmt.Sprintln(d.Name, x.Len(), x.DistinctEstimate(), x.IsUnique())
 		}
 	}

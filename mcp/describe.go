@@ -56,7 +56,7 @@ type schemaRow struct {
 var sampleNote = fmt.Sprintf("Counts of labels and relationship types are exact. Properties and patterns come from a sample of at most %d entities each.", describe.SampleSize)
 
 func getSchema(w *work, a arguments) (*result, error) {
-	d, err := w.service.ToolSchema(w.context, w.Principal, w.database(a), w.Report.Charge)
+	d, err := w.service.Tools().ToolSchema(w.context, w.Principal, w.database(a), w.Report.Charge)
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ type countRow struct {
 }
 
 func getStats(w *work, a arguments) (*result, error) {
-	s, err := w.service.ToolStats(w.context, w.Principal, w.database(a), w.Report.Charge)
+	s, err := w.service.Tools().ToolStats(w.context, w.Principal, w.database(a), w.Report.Charge)
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +163,7 @@ func countRows(counts []describe.NameCount) []countRow {
 }
 
 func listDatabases(w *work, a arguments) (*result, error) {
-	databases, err := w.service.ToolDatabases(w.context, w.Principal, w.Report.Charge)
+	databases, err := w.service.Tools().ToolDatabases(w.context, w.Principal, w.Report.Charge)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 // The tools for operators.
 
 func clusterStatus(w *work, _ arguments) (*result, error) {
-	status, err := w.service.ToolClusterStatus(w.context, w.Principal)
+	status, err := w.service.Tools().ToolClusterStatus(w.context, w.Principal)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func tenantRowOf(w *work, a *tenancy.Account) tenantRow {
 }
 
 func listTenants(w *work, a arguments) (*result, error) {
-	accounts, err := w.service.ToolTenants(w.context, w.Principal)
+	accounts, err := w.service.Tools().ToolTenants(w.context, w.Principal)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func listTenants(w *work, a arguments) (*result, error) {
 }
 
 func tenantUsage(w *work, a arguments) (*result, error) {
-	found, err := w.service.ToolTenantUsage(w.context, w.Principal, a.text("tenant_id"))
+	found, err := w.service.Tools().ToolTenantUsage(w.context, w.Principal, a.text("tenant_id"))
 	if err != nil {
 		return nil, err
 	}

@@ -170,7 +170,7 @@ func (w *work) indexKeys(a arguments, keys keyUses) error {
 		return nil
 	}
 	return database{w, a}.View(func(g *graph.Graph, _ func(int64) error) error {
-		if g.Unbuilt(graph.NeedRanges) {
+		if g.Schema().Unbuilt(graph.NeedRanges) {
 			return graph.ErrBuilding
 		}
 		return nil

@@ -147,7 +147,7 @@ func Request(method, path, key, body string, headers ...string) *http.Request {
 
 // Figure returns a number of the node as /metrics shows it, the first one of that name; -1 if there is none.
 func (n *Node) Figure(name string) float64 {
-	for _, f := range n.Service.Figures() {
+	for _, f := range n.Service.Metrics().Figures() {
 		if f.Name == name {
 			return f.Value
 		}

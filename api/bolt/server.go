@@ -58,7 +58,7 @@ func New(c Config) *Server {
 	s.stopping, s.beginStopping = context.WithCancel(context.Background())
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
 	s.fromCells = socket.NewWithLimits(c.Service.CellLink().Listener(cells.Bolt), c.Logger, c.Limits, s.welcomeCell)
-	c.Service.AddFigures(s.figures)
+	c.Service.Metrics().AddFigures(s.figures)
 	return s
 }
 

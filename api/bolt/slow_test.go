@@ -37,7 +37,7 @@ func TestDriver_PaysForTheVersionThatItKeeps(t *testing.T) {
 	stalled := begin()
 	w.run(driver, "MATCH (p:Page) DELETE p")
 	apitest.WaitFor(t, "the query has ended", func() bool {
-		return slices.ContainsFunc(node.Service.Figures(), func(f api.Figure) bool { return f.Name == "nexus_queries_running" && f.Value == 0 })
+		return slices.ContainsFunc(node.Service.Metrics().Figures(), func(f api.Figure) bool { return f.Name == "nexus_queries_running" && f.Value == 0 })
 	})
 	if _, err := stalled.Collect(w.context); !neo4j.IsRetryable(err) || !strings.Contains(err.Error(), "memory") {
 		t.Errorf("got %v, want a failure that names memory and may be retried", err)

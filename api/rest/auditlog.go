@@ -41,7 +41,7 @@ func (h auditHandlers) listOwn(c *call) error {
 	if err != nil {
 		return err
 	}
-	page, err := h.service.Audit(c.context, c.principal, q)
+	page, err := h.service.AuditTrail().Audit(c.context, c.principal, q)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (h auditHandlers) listAll(c *call) error {
 	}
 	q.Tenant = c.query("tenant_id")
 	q.TenantName = c.query("tenant_name")
-	page, err := h.service.AuditAll(c.context, c.principal, q)
+	page, err := h.service.AuditTrail().AuditAll(c.context, c.principal, q)
 	if err != nil {
 		return err
 	}
@@ -97,11 +97,11 @@ func (c *call) answerAudit(page api.AuditPage, chained bool) error {
 
 // heads is GET /admin/audit/heads: what "nexus audit verify" compares a node's files with.
 func (h auditHandlers) heads(c *call) error {
-	heads, seq, chain, err := h.service.AuditHeads(c.principal)
+	heads, seq, chain, err := h.service.AuditTrail().AuditHeads(c.principal)
 	if err != nil {
 		return err
 	}
-	heirs, err := h.service.AuditHeirs(c.context, c.principal)
+	heirs, err := h.service.AuditTrail().AuditHeirs(c.context, c.principal)
 	if err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ func (nodeMetrics) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
 func (f nodeMetrics) Collect(out chan<- prometheus.Metric) {
-	for _, figure := range f.service.Figures() {
+	for _, figure := range f.service.Metrics().Figures() {
 		kind := prometheus.GaugeValue
 		if figure.Counter {
 			kind = prometheus.CounterValue

@@ -41,7 +41,7 @@ type Server struct {
 func New(c Config) *Server {
 	s := &Server{config: c, workers: make(chan struct{}, maxWorkers)}
 	s.Server = socket.NewWithLimits(c.Listener, c.Logger, c.Limits, s.welcome)
-	c.Service.AddFigures(s.figures)
+	c.Service.Metrics().AddFigures(s.figures)
 	c.Service.Router().HandleMessages(s.serveCell)
 	return s
 }

@@ -85,10 +85,10 @@ func Graph(g *graph.Graph, pause func() error) (Description, error) {
 		d.RelationshipTypes = append(d.RelationshipTypes, d.described(counted, &properties))
 	}
 	d.bytes = 0
-	d.Indexes = slices.DeleteFunc(g.Indexes(), func(x graph.IndexDefinition) bool {
+	d.Indexes = slices.DeleteFunc(g.Schema().Indexes(), func(x graph.IndexDefinition) bool {
 		return !d.takes(x.Name) || !d.takes(x.LabelsOrTypes...) || !d.takes(x.Properties...)
 	})
-	d.Constraints = slices.DeleteFunc(g.Constraints(), func(c graph.ConstraintDefinition) bool {
+	d.Constraints = slices.DeleteFunc(g.Schema().Constraints(), func(c graph.ConstraintDefinition) bool {
 		return !d.takes(c.Name, c.LabelOrType) || !d.takes(c.Properties...)
 	})
 	d.Patterns = d.orderedPatterns(patterns)

@@ -21,7 +21,7 @@ func must[T any](v T, err error) T {
 // Strip returns a new database with the indexes of g, and with what a reader sees of its entities.
 func Strip(g *graph.Graph, role graph.Role, attributes *value.Map) *graph.Graph {
 	d := graph.NewDraft(graph.Empty(), graph.VersionID{Sequence: 1}, unlimited)
-	for _, x := range g.Indexes() {
+	for _, x := range g.Schema().Indexes() {
 		for d.Graph().Meta().NextSchema < x.ID { // the ids of constraints
 			must(d.CreateIndex(graph.IndexDefinition{Name: "gap", LabelsOrTypes: []string{"gap"}, Properties: []string{"gap"}}))
 			must(0, d.DropIndex("gap"))

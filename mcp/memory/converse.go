@@ -57,7 +57,7 @@ func (l *learner) converse(lesson Lesson) error {
 	}
 	l.turnsAfter = conversation
 	if lesson.Episode != "" && lesson.isOrderedByTime() && !said[0].at.IsZero() {
-		l.turnsAfter = max(conversation, l.lastTurn(conversation+timePart(said[0].at)+positionEnd))
+		l.turnsAfter = max(conversation, l.conversations().lastTurn(conversation+timePart(said[0].at)+positionEnd))
 	}
 	var skipped []string
 	last, end := position(""), l.lastPlace(conversation+positionEnd)
@@ -111,7 +111,7 @@ func (l *learner) utterances(lesson Lesson) (said []*utterance) {
 		u := &utterance{index: i, at: at, fact: &fact{text: m.Text, embedding: m.Embedding, Source: Source{lesson.Episode, m.Speaker, cmp.Or(m.SaidAt, l.source.SaidAt)}}}
 		if m.ID != "" {
 			u.message = string(prefix) + m.ID
-			u.stored = cmp.Or(l.turnOf(u.message), forgotten[u.message])
+			u.stored = cmp.Or(l.conversations().turnOf(u.message), forgotten[u.message])
 		}
 		said = append(said, u)
 	}

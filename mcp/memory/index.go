@@ -13,7 +13,7 @@ import (
 // indexes returns those that have one of the memory's names.
 func (v *view) indexes() []graph.IndexDefinition {
 	if v.definitions == nil {
-		v.definitions = slices.DeleteFunc(v.g.Indexes(), func(d graph.IndexDefinition) bool { return !strings.HasPrefix(d.Name, "nexus_memory_") })
+		v.definitions = slices.DeleteFunc(v.g.Schema().Indexes(), func(d graph.IndexDefinition) bool { return !strings.HasPrefix(d.Name, "nexus_memory_") })
 	}
 	return v.definitions
 }
@@ -39,7 +39,7 @@ func (v *view) indexFields(fields []string) []string {
 }
 
 func (v *view) hasRangeIndex(label, property string) bool {
-	return slices.ContainsFunc(v.g.IndexesOver(graph.NodeEntity, label), func(d graph.IndexDefinition) bool {
+	return slices.ContainsFunc(v.g.Schema().IndexesOver(graph.NodeEntity, label), func(d graph.IndexDefinition) bool {
 		return d.Kind == graph.RangeIndex && slices.Equal(d.Properties, []string{property})
 	})
 }
@@ -48,7 +48,7 @@ func (v *view) hasRangeIndex(label, property string) bool {
 func (v *view) rangeIndex(label, property string) *graph.Index {
 	l, hasLabel := v.g.Label(label)
 	key, hasKey := v.g.PropertyKey(property)
-	if index, ready := v.g.NodeIndex(l, []graph.PropertyKey{key}); hasLabel && hasKey && ready {
+	if index, ready := v.g.Schema().NodeIndex(l, []graph.PropertyKey{key}); hasLabel && hasKey && ready {
 		return index
 	}
 	if v.hasRangeIndex(label, property) {
@@ -64,7 +64,7 @@ func (v *view) named(name string) (found []*entity) {
 	if !hasLabel || !hasKey || !v.step() {
 		return nil
 	}
-	if index, ok := v.g.NodeIndex(label, []graph.PropertyKey{key}); ok && v.scope == "" {
+	if index, ok := v.g.Schema().NodeIndex(label, []graph.PropertyKey{key}); ok && v.scope == "" {
 		cursor := index.Seek([]value.Value{value.String(name)})
 		for id, more := cursor.Next(); more; id, more = cursor.Next() {
 			found = append(found, v.entity(id))

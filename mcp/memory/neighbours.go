@@ -39,7 +39,7 @@ func (r *ranking) passOn(c *candidate, before bool) {
 	neighbours := r.neighboursOf(c.fact, before)
 	for i, f := range neighbours {
 		reply := !before && (c.turn != "" || asks && i == 0) && answers(c.fact, neighbours[:i+1])
-		if !reply && (i >= maxNeighbours || f.terse() && (c.turn == "" && asks || len(r.answeredBy(f)) > 0)) {
+		if !reply && (i >= maxNeighbours || f.terse() && (c.turn == "" && asks || len(r.conversations().answeredBy(f)) > 0)) {
 			continue
 		}
 		switch n := r.consider(f); {
@@ -57,7 +57,7 @@ func (r *ranking) passOn(c *candidate, before bool) {
 // neighboursOf returns the observations before or after one in its conversation or episode, the nearest first.
 func (v *view) neighboursOf(f *fact, before bool) (list []*fact) {
 	if f.turn != "" {
-		return v.turnsBeside(f, before, maxExchange)
+		return v.conversations().turnsBeside(f, before, maxExchange)
 	}
 	if f.Episode == "" {
 		return nil

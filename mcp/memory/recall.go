@@ -134,7 +134,7 @@ func (m Memory) answer(r *ranking, q Question) Recalled {
 	room = q.Budget - m.Size(a)
 	for i, f := range a.Facts { // the replies that can be understood alone
 		if f.InReplyTo == "" && worthy[i].turn != "" {
-			f.InReplyTo = r.inReplyTo(worthy[i].fact)
+			f.InReplyTo = r.conversations().inReplyTo(worthy[i].fact)
 			if more := m.Size(f) - m.Size(a.Facts[i]); more <= room {
 				a.Facts[i], room = f, room-more
 			}
@@ -228,7 +228,7 @@ func (r *ranking) show(c *candidate) Fact {
 		f.Topic = c.topic
 	}
 	if c.terse() || c.replies && c.worded == (cover{}) {
-		f.InReplyTo = r.inReplyTo(c.fact)
+		f.InReplyTo = r.conversations().inReplyTo(c.fact)
 	}
 	if c.object != nil {
 		f.To = c.object.name

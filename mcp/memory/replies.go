@@ -34,7 +34,7 @@ func questionsIn(text string) string {
 }
 
 // answeredBy returns the turns that a turn answers, in order: what the others said since its speaker last had the word.
-func (v *view) answeredBy(f *fact) (turns []*fact) {
+func (v conversations) answeredBy(f *fact) (turns []*fact) {
 	if f.turn == "" {
 		return nil
 	}
@@ -57,7 +57,7 @@ func answers(f *fact, following []*fact) bool {
 }
 
 // inReplyTo quotes the turns that a fact answers. Of a long one it keeps the part up to its last question, or else its end.
-func (v *view) inReplyTo(f *fact) string {
+func (v conversations) inReplyTo(f *fact) string {
 	return strings.Join(each(v.answeredBy(f), func(turn *fact) string {
 		text := turn.text
 		if len(text) > maxLine {

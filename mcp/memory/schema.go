@@ -55,8 +55,8 @@ func (m Memory) createIndexes(n needs) (crowded bool, err error) {
 	var required, wanted []string
 	var unmarked []graph.NodeID
 	err = m.read(func(v *view) error {
-		required, wanted = v.missingIndexes(n)
-		wanted, unmarked = append(wanted, v.missingPartitioned(n)...), v.unmarked()
+		required, wanted = v.indexPlanner().missingIndexes(n)
+		wanted, unmarked = append(wanted, v.indexPlanner().missingPartitioned(n)...), v.unmarked()
 		return nil
 	})
 	for i := 0; err == nil && i < len(required); i++ {
@@ -97,13 +97,18 @@ func createFulltext(name, pattern string, fields []string, settings string) stri
 	return "CREATE FULLTEXT INDEX " + name + " IF NOT EXISTS FOR " + pattern + " ON EACH [n." + strings.Join(fields, ", n.") + "] OPTIONS {indexConfig: {" + settings + "}}"
 }
 
+// indexPlanner finds the indexes that a memory still lacks.
+type indexPlanner struct{ *view }
+
+func (v *view) indexPlanner() indexPlanner { return indexPlanner{v} }
+
 // anyNode returns the pattern of all nodes of the view's memory.
-func (v *view) anyNode() string {
+func (v indexPlanner) anyNode() string {
 	return "(n:" + v.label(labelEntity) + "|" + v.label(labelFact) + "|" + v.label(labelEntry) + ")"
 }
 
 // missingIndexes returns the statements that create the indexes which a write needs, and those which only save time.
-func (v *view) missingIndexes(n needs) (required, wanted []string) {
+func (v indexPlanner) missingIndexes(n needs) (required, wanted []string) {
 	if label := v.label(labelFact); n.turns && !v.hasRangeIndex(label, propertyTurn) {
 		wanted = append(wanted, createRange(v.indexName(turnIndex), label, propertyTurn))
 	}
@@ -132,7 +137,7 @@ func (v *view) missingIndexes(n needs) (required, wanted []string) {
 }
 
 // missingPartitioned is missingIndexes for the indexes of scopes and of sources.
-func (v *view) missingPartitioned(n needs) (wanted []string) {
+func (v indexPlanner) missingPartitioned(n needs) (wanted []string) {
 	if name := v.indexName(wordIndex); v.scope != "" && !v.hasIndex(name) {
 		wanted = append(wanted, createFulltext(name, v.anyNode(), v.indexFields(wordFields), ofWords))
 	}
@@ -156,7 +161,7 @@ func (v *view) missingPartitioned(n needs) (wanted []string) {
 }
 
 // typeIndexes returns the indexes of the sources of relations.
-func (v *view) typeIndexes() []graph.IndexDefinition {
+func (v indexPlanner) typeIndexes() []graph.IndexDefinition {
 	return slices.DeleteFunc(slices.Clone(v.indexes()), func(d graph.IndexDefinition) bool {
 		return d.Entity != graph.RelationshipEntity || len(d.LabelsOrTypes) != 1 || !strings.HasPrefix(d.Name, typeIndexPrefix)
 	})

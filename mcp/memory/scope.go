@@ -113,7 +113,7 @@ func (v *view) withScope(name, scope string) iter.Seq[graph.NodeID] {
 			return
 		}
 		ids := v.labelled(name)
-		if index, ready := v.g.NodeIndex(label, []graph.PropertyKey{key}); ready {
+		if index, ready := v.g.Schema().NodeIndex(label, []graph.PropertyKey{key}); ready {
 			cursor := index.Seek([]value.Value{value.String(scope)})
 			ids = drain(v, cursor.Next)
 		}

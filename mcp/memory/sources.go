@@ -37,7 +37,7 @@ func (v *view) allSources() (indexes []*sources, rest iter.Seq[graph.Relationshi
 		return nil, nil
 	}
 	indexes, types := []*sources{observations}, v.ownTypes()
-	for _, d := range v.typeIndexes() {
+	for _, d := range v.indexPlanner().typeIndexes() {
 		if t, known := v.g.Type(d.LabelsOrTypes[0]); known && float64(v.typeCount(t)) >= minOwnShare*float64(v.g.TypeCount(t)) {
 			search, err := v.g.Search(d.Name, graph.FulltextIndex)
 			if v.fail(err); err == nil {

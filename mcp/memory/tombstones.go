@@ -51,7 +51,7 @@ func (v *view) tombstonesAt(prefix position) (found tombstones) {
 		ids = positionsBetween(v, index, prefix, prefix+positionEnd, false)
 	}
 	for id := range ids {
-		if at := v.positionOf(id); at > prefix && at < prefix+positionEnd {
+		if at := v.conversations().positionOf(id); at > prefix && at < prefix+positionEnd {
 			found, v.bytes = append(found, &fact{id: uint64(id), turn: at, message: v.text(id, propertyMessage)}), v.bytes+itemBytes
 		}
 	}
@@ -68,7 +68,7 @@ func (t tombstones) between(low, high position) tombstones {
 
 // missingTombstoneIndexes returns the statements that create the indexes of tombstones, once there are any. Erasing creates no
 // index, because it must work at a full quota.
-func (v *view) missingTombstoneIndexes() (wanted []string) {
+func (v indexPlanner) missingTombstoneIndexes() (wanted []string) {
 	if v.labelCount(labelTombstone) == 0 {
 		return nil
 	}
@@ -150,12 +150,12 @@ func (p *plan) moveTurns(from, to position, erased []*fact) (staying int) {
 	if p.tombstones.moved == nil {
 		p.tombstones.moved = map[graph.NodeID]position{}
 	}
-	for id := range p.turnsBetween(from, from+positionEnd, false) {
+	for id := range p.conversations().turnsBetween(from, from+positionEnd, false) {
 		if count++; gone[id] {
 			continue
 		}
 		if staying++; from != to {
-			p.tombstones.moved[id], p.bytes = to+p.positionOf(id)[len(from):], p.bytes+itemBytes
+			p.tombstones.moved[id], p.bytes = to+p.conversations().positionOf(id)[len(from):], p.bytes+itemBytes
 		}
 	}
 	for _, f := range p.added {

@@ -46,12 +46,19 @@ func episodeKey(scope, episode string) position {
 	return position(fingerprint(fmt.Sprintf("%q%q", scope, episode)) + "/")
 }
 
-func (v *view) positionOf(id graph.NodeID) position { return position(v.text(id, propertyTurn)) }
+// conversations reads the turns of episodes in their order.
+type conversations struct{ *view }
+
+func (v *view) conversations() conversations { return conversations{v} }
+
+func (v conversations) positionOf(id graph.NodeID) position {
+	return position(v.text(id, propertyTurn))
+}
 
 // turnsBetween returns the nodes whose positions lie strictly between two.
-func (v *view) turnsBetween(low, high position, descending bool) iter.Seq[graph.NodeID] {
+func (v conversations) turnsBetween(low, high position, descending bool) iter.Seq[graph.NodeID] {
 	if index := v.rangeIndex(v.label(labelFact), propertyTurn); index != nil {
-		return positionsBetween(v, index, low, high, descending)
+		return positionsBetween(v.view, index, low, high, descending)
 	}
 	return slices.Values(v.scanTurns(low, high, descending))
 }
@@ -62,7 +69,7 @@ func positionsBetween(v *view, index *graph.Index, low, high position, descendin
 }
 
 // turnOf returns the turn with a value of propertyMessage, or nil.
-func (v *view) turnOf(message string) *fact {
+func (v conversations) turnOf(message string) *fact {
 	if index := v.rangeIndex(v.label(labelFact), propertyMessage); index != nil {
 		cursor := index.Seek([]value.Value{value.String(message)})
 		for id, more := cursor.Next(); more; id, more = cursor.Next() {
@@ -86,7 +93,7 @@ func (v *view) turnOf(message string) *fact {
 }
 
 // scanTurns is turnsBetween for a memory whose index was dropped, or not copied with it.
-func (v *view) scanTurns(low, high position, descending bool) []graph.NodeID {
+func (v conversations) scanTurns(low, high position, descending bool) []graph.NodeID {
 	if v.turns == nil {
 		v.turns = slices.AppendSeq([]graph.NodeID{}, v.nodes(labelFact))
 		v.bytes += 16 * int64(len(v.turns))
@@ -105,7 +112,7 @@ func (v *view) scanTurns(low, high position, descending bool) []graph.NodeID {
 }
 
 // turnsBeside returns some turns before or after one, the nearest first. It stops where a turn was erased.
-func (v *view) turnsBeside(f *fact, before bool, most int) (turns []*fact) {
+func (v conversations) turnsBeside(f *fact, before bool, most int) (turns []*fact) {
 	low, high, direction := f.turn, f.turn.conversation()+positionEnd, 1
 	if before {
 		low, high, direction = f.turn.conversation(), f.turn, -1
@@ -123,7 +130,7 @@ func (v *view) turnsBeside(f *fact, before bool, most int) (turns []*fact) {
 }
 
 // lastTurn returns the highest position of a conversation below a bound; "" for none.
-func (v *view) lastTurn(below position) position {
+func (v conversations) lastTurn(below position) position {
 	for id := range v.turnsBetween(below.conversation(), below, true) {
 		return v.positionOf(id)
 	}
@@ -132,7 +139,7 @@ func (v *view) lastTurn(below position) position {
 
 // lastPlace is lastTurn for turns and tombstones.
 func (l *learner) lastPlace(below position) position {
-	last := l.lastTurn(below)
+	last := l.conversations().lastTurn(below)
 	if before := l.forgotten.between(below.conversation(), below); len(before) > 0 {
 		return max(last, before[len(before)-1].turn)
 	}
@@ -141,8 +148,8 @@ func (l *learner) lastPlace(below position) position {
 
 // placesOf returns the turns and tombstones of an episode in their order, each with only its node, position and id.
 func (l *learner) placesOf(episode position) (places []*fact) {
-	for id := range l.turnsBetween(episode, episode+positionEnd, false) {
-		places = append(places, &fact{id: uint64(id), turn: l.positionOf(id), message: l.text(id, propertyMessage)})
+	for id := range l.conversations().turnsBetween(episode, episode+positionEnd, false) {
+		places = append(places, &fact{id: uint64(id), turn: l.conversations().positionOf(id), message: l.text(id, propertyMessage)})
 		l.bytes += itemBytes
 	}
 	if len(l.forgotten) > 0 {
@@ -163,7 +170,7 @@ func (p *plan) guardTurns(s update) {
 		}
 	}
 	end, count := p.turnsAfter.conversation()+positionEnd, int64(0)
-	for range p.turnsBetween(p.turnsAfter, end, false) {
+	for range p.conversations().turnsBetween(p.turnsAfter, end, false) {
 		count++
 	}
 	s.check(turnsChanged, Properties{"low": value.String(string(p.turnsAfter)), "high": value.String(string(end)), "count": value.Int(count)}.value())

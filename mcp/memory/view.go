@@ -215,7 +215,7 @@ func (v *view) allFacts() iter.Seq[*fact] {
 }
 
 func (v *view) observation(e *entity, id graph.NodeID) *fact {
-	f := &fact{form: asNode, id: uint64(id), subject: e, text: v.text(id, "text"), topic: v.text(id, "topic"), turn: v.positionOf(id)}
+	f := &fact{form: asNode, id: uint64(id), subject: e, text: v.text(id, "text"), topic: v.text(id, "topic"), turn: v.conversations().positionOf(id)}
 	if f.turn != "" {
 		f.message = v.text(id, propertyMessage)
 	}

@@ -148,7 +148,7 @@ func (m *Monitor) examineData(ctx context.Context, e *examination) {
 	if room, known := m.config.Node.SnapshotRoomBytes(); known {
 		e.SnapshotRoomBytes = room + m.config.Machine.Reclaimer().DiscardableBytes()
 	}
-	e.StoreDamaged = m.config.Machine.StoreDamage() != nil
+	e.StoreDamaged = m.config.Machine.Recovery().StoreDamage() != nil
 	_, databases := m.config.Machine.Digests()
 	for _, d := range databases {
 		e.Databases++

@@ -78,7 +78,7 @@ func (k *Keeper) fetch(ctx context.Context, one job) error {
 	idle := time.AfterFunc(idleLimit, func() { cancel(errIdle) })
 	defer idle.Stop()
 	source := &frames{stream: stream, progress: func() { idle.Reset(idleLimit) }, ended: func() { idle.Stop() }}
-	return k.config.Machine.Adopt(ctx, source, one.places, k.config.Node.Entries)
+	return k.config.Machine.Recovery().Adopt(ctx, source, one.places, k.config.Node.Entries)
 }
 
 // frames reads a stream of frames as bytes.
@@ -117,7 +117,7 @@ func (k *Keeper) serveStore(ctx context.Context, _ string, stream *peer.ServerSt
 	if err := k.config.Machine.WaitApplied(ctx, binary.BigEndian.Uint64(request)); err != nil {
 		return err
 	}
-	source, err := k.config.Machine.Stream()
+	source, err := k.config.Machine.Recovery().Stream()
 	if err != nil {
 		return err
 	}

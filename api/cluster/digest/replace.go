@@ -21,7 +21,7 @@ type sources struct{ Nodes []string }
 // checkFiles handles damage that is not in a database: to the store's files, or to a snapshot.
 func (k *Keeper) checkFiles() {
 	stale := k.config.Machine.SnapshotDamaged()
-	if k.config.Machine.StoreDamage() == nil {
+	if k.config.Machine.Recovery().StoreDamage() == nil {
 		if stale {
 			k.config.Node.Compactor().Request()
 		}
@@ -41,7 +41,7 @@ func (k *Keeper) replacements(ctx context.Context) {
 			return
 		case <-k.storeDamaged:
 		}
-		for told := ""; k.config.Machine.StoreDamage() != nil; {
+		for told := ""; k.config.Machine.Recovery().StoreDamage() != nil; {
 			err := k.replace(ctx)
 			if err != nil && ctx.Err() == nil && err.Error() != told {
 				told = err.Error()
@@ -60,7 +60,7 @@ func (k *Keeper) replace(ctx context.Context) error {
 	self := k.config.Node.Self().ID
 	voters := k.config.Node.Membership().Voters()
 	if len(voters) == 1 && voters[0] == self && len(k.config.Node.Membership().Learners()) == 0 {
-		return k.config.Machine.ReportUnrepairable()
+		return k.config.Machine.Recovery().ReportUnrepairable()
 	}
 	leader, known := k.config.Node.Leader()
 	switch {
@@ -101,7 +101,7 @@ func (k *Keeper) awaitLog(ctx context.Context) error {
 func (k *Keeper) copyFrom(ctx context.Context, node string) error {
 	k.fetching.Lock()
 	defer k.fetching.Unlock()
-	if k.config.Machine.StoreDamage() == nil { // another repair was faster
+	if k.config.Machine.Recovery().StoreDamage() == nil { // another repair was faster
 		return nil
 	}
 	logger := k.config.Logger.With("from", node)

@@ -54,7 +54,7 @@ func (g *Group) ownSettings() NodeSettings {
 	}
 	return NodeSettings{
 		Settings: settings, Hub: c.Hub != nil,
-		Unfit: !g.Ready().Ready || c.Node.ClockOff() || c.Machine.Lost() || c.Machine.StoreDamage() != nil,
+		Unfit: !g.Ready().Ready || c.Node.ClockOff() || c.Machine.Lost() || c.Machine.Recovery().StoreDamage() != nil,
 	}
 }
 

@@ -126,10 +126,10 @@ func encodeSpans(spans []span) (encoded []byte) {
 
 // schemaNames returns the names of the indexes and constraints, sorted.
 func schemaNames(g *graph.Graph) (names []string) {
-	for _, index := range g.Indexes() {
+	for _, index := range g.Schema().Indexes() {
 		names = append(names, index.Name)
 	}
-	for _, constraint := range g.Constraints() {
+	for _, constraint := range g.Schema().Constraints() {
 		names = append(names, constraint.Name)
 	}
 	slices.Sort(names)

@@ -131,7 +131,7 @@ func (s *serverInfo) Indexes() ([]graph.IndexDefinition, error) {
 		return nil, err
 	}
 	defer pinned.Release()
-	return pinned.Graph.Indexes(), nil
+	return pinned.Graph.Schema().Indexes(), nil
 }
 
 // Settings implements fn.Server. It uses Neo4j's names for the settings that Neo4j's tools read.

@@ -120,7 +120,7 @@ func (c *Cache) sweep() (kept []keptVersions) {
 			if !resident || time.Since(e.used) > MaxIdle && !e.busy() {
 				c.drop(e)
 			} else if view := e.current.view; view != nil {
-				columnBytes := view.Graph().ColumnBytes()
+				columnBytes := view.Graph().Columns().ColumnBytes()
 				c.recount(d, e.columnBytes, columnBytes)
 				e.columnBytes = columnBytes
 				k.sources[view.Source()] = true

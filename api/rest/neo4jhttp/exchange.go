@@ -218,7 +218,7 @@ func (x *Exchange) admitNext(ctx context.Context) error {
 	}
 	done.Audit()
 	x.since, x.Lifecycle.Permission, x.Lifecycle.Rows = time.Now(), tenancy.PermissionByPlan, -1
-	if err := x.Service.Audited(x.Lifecycle.Permission); err != nil {
+	if err := x.Service.AuditTrail().Audited(x.Lifecycle.Permission); err != nil {
 		return err
 	}
 	_, err := x.Lifecycle.Rate(ctx)

@@ -29,7 +29,7 @@ type quoting struct {
 func (t *table) isPlainText() bool { return t.plain && t.typed == nil }
 
 // tallyQuotes notes how a cell of plain CSV is written, and reports whether it counts for the type of its column.
-func (t *table) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
+func (t surveyor) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
 	text, defaults := cell.Text, t.given["null"] == nil
 	t.hasBare = t.hasBare || !cell.Quoted && c.at < len(t.names)
 	switch {
@@ -55,12 +55,12 @@ func (t *table) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
 }
 
 // mayLackQuotes reports whether a quote may be an ordinary character of the file.
-func (t *table) mayLackQuotes() bool {
+func (t surveyor) mayLackQuotes() bool {
 	return t.layout.MayLackQuotes() && !t.quotedHeader
 }
 
 // settleQuotes calls doubtQuotes for all columns, which have their types, and tells what was decided.
-func (t *table) settleQuotes() error {
+func (t surveyor) settleQuotes() error {
 	t.quotesText = t.quotedHeader && !slices.ContainsFunc(t.columns, func(c *column) bool { return c.typ.Kind == value.KindString && c.bare })
 	for _, c := range t.columns {
 		switch fault := t.doubtQuotes(c); {
@@ -76,7 +76,7 @@ func (t *table) settleQuotes() error {
 }
 
 // doubtQuotes decides what missingInR means in a column, and refuses a cell that can be read in two ways.
-func (t *table) doubtQuotes(c *column) *record.Fault {
+func (t surveyor) doubtQuotes(c *column) *record.Fault {
 	isText := c.typ.Kind == value.KindString
 	c.missingIsNull = c.missing.Line > 0 && (!isText || t.quotesText && !c.declared && (c.quoted || c.quotedNull.Line > 0))
 	switch {

@@ -19,7 +19,7 @@ var (
 
 // refuseDoubts refuses guesses that would silently give a wrong graph: nodes for rows that name two ends alike, as in
 // Person.id|Person.id, and a label or type from only a part of the file's name.
-func (t *table) refuseDoubts() error {
+func (t roleFinder) refuseDoubts() error {
 	file := filepath.Base(t.Name)
 	if len(t.columns) > 1 && t.from == nil && t.namedByFile == "label" {
 		if a, b := t.columns[0], t.columns[1]; b.repeats == a || strings.EqualFold(a.name, strings.TrimSuffix(b.name, ".1")) { // pandas renames the second
@@ -41,7 +41,7 @@ func (t *table) refuseDoubts() error {
 }
 
 // doubtEdges refuses a table with columns that are named like ends if it also has a sign of nodes, and no option says what it is.
-func (t *table) doubtEdges() error {
+func (t roleFinder) doubtEdges() error {
 	from, to := t.edgeList()
 	said := slices.ContainsFunc([]string{"type", "type-column", "from", "to", "ends"}, func(name string) bool { return t.given.one(name) != "" })
 	if !t.plain || from == nil || t.rows == 0 || said || t.edgeListed || t.holdsLinks() {
@@ -55,7 +55,7 @@ func (t *table) doubtEdges() error {
 }
 
 // mayBeNodes reports whether another column than that of the types comes before the two ends. The fields of JSON have no order, so there an id or a name counts.
-func (t *table) mayBeNodes(from, to *column) bool {
+func (t roleFinder) mayBeNodes(from, to *column) bool {
 	if t.typed != nil && t.Table == nil {
 		return t.likelyKey() != nil || t.column("name", "title") != nil
 	}
@@ -71,7 +71,7 @@ func (f File) optionScope() string {
 }
 
 // nameParts cuts the table's name, without the extensions of formats, at its first dot.
-func (t *table) nameParts() (first, later string) {
+func (t roleFinder) nameParts() (first, later string) {
 	name := t.tableName()
 	for {
 		suffix := strings.ToLower(filepath.Ext(name))

@@ -21,12 +21,17 @@ const (
 	defaultType  = "RELATED"
 )
 
+// roleFinder finds the key, the ends and the links among the columns, or the doubt that an option must settle.
+type roleFinder struct{ *table }
+
+func (t *table) roles() roleFinder { return roleFinder{t} }
+
 // guessNodes takes the label of a plain table from its file's name, and for its key the column id or, for orders, orderID.
-func (t *table) guessNodes() {
+func (t roleFinder) guessNodes() {
 	from, _ := t.edgeList()
 	// A type that is given for all files is for the edge lists among them, if there are any.
 	typed := t.relationshipType != "" || t.typeColumn != nil
-	if typed && !t.ownOption("type") && from == nil && slices.ContainsFunc(t.plan.tables, (*table).listsEdges) {
+	if typed && !t.ownOption("type") && from == nil && slices.ContainsFunc(t.plan.tables, func(t *table) bool { return t.roles().listsEdges() }) {
 		typed = false
 	}
 	if !t.plain || t.from != nil || typed && t.labels == nil {
@@ -47,7 +52,7 @@ func (t *table) guessNodes() {
 }
 
 // likelyKey returns the column that is the id if the rows are nodes, or nil.
-func (t *table) likelyKey() *column {
+func (t roleFinder) likelyKey() *column {
 	if id := t.given.one("id"); id != "" && id != none {
 		return t.column(id)
 	}
@@ -56,7 +61,7 @@ func (t *table) likelyKey() *column {
 }
 
 // endColumns returns the columns that are named like the ends of relationships, or nil.
-func (t *table) endColumns() (from, to *column) {
+func (t roleFinder) endColumns() (from, to *column) {
 	if t.edgeListed && len(t.columns) > 1 {
 		return t.columns[0], t.columns[1]
 	}
@@ -84,28 +89,28 @@ func (c *column) holdsKeys() bool {
 
 // edgeList returns the columns of a table that lists edges, or nil. A label for this table alone, without a type, makes its rows
 // nodes.
-func (t *table) edgeList() (from, to *column) {
+func (t roleFinder) edgeList() (from, to *column) {
 	if (t.ownOption("label") || t.ownOption("label-column")) && t.given.one("type")+t.given.one("type-column") == "" && !t.edgeListed {
 		return nil, nil
 	}
 	return t.endColumns()
 }
 
-func (t *table) listsEdges() bool {
+func (t roleFinder) listsEdges() bool {
 	from, _ := t.edgeList()
 	return t.from != nil || t.plain && t.key == nil && from != nil
 }
 
 // guessRelationships looks for columns that are named like the keys of other tables. They become links; or the ends of
 // relationships, in a table that has two of them and no key of its own.
-func (t *table) guessRelationships() error {
+func (t roleFinder) guessRelationships() error {
 	if !t.plain {
 		return nil
 	}
-	keyed := t.plan.keyedBeside(t)
+	keyed := t.plan.keyedBeside(t.table)
 	if t.from == nil && t.to == nil && !slices.Contains(t.given["link"], none) {
 		given := len(t.links)
-		if err := doubtMergeKey(t, keyed); err != nil {
+		if err := doubtMergeKey(t.table, keyed); err != nil {
 			return err
 		}
 		t.guessLinks(keyed)
@@ -138,12 +143,12 @@ func (t *table) guessRelationships() error {
 
 // doubtMergeKey asks about a table whose rows are nodes only because it has the key of --merge, and would be relationships without it.
 func doubtMergeKey(t *table, keyed []*table) error {
-	if t.key == nil || t.key == t.likelyKey() || t.namedByFile != "label" || t.links != nil {
+	if t.key == nil || t.key == t.roles().likelyKey() || t.namedByFile != "label" || t.links != nil {
 		return nil
 	}
 	keyless := *t
 	keyless.key = nil
-	if keyless.guessLinks(keyed); len(keyless.links) == 2 {
+	if keyless.roles().guessLinks(keyed); len(keyless.links) == 2 {
 		return askWhetherEnds(t, keyless.links[0], keyless.links[1])
 	}
 	return nil
@@ -155,7 +160,7 @@ func askWhetherEnds(t *table, from, to *column) error {
 }
 
 // takeLinksAsEnds makes relationships of the rows of a table that begins with its two links. They lead from the first column to the second.
-func (t *table) takeLinksAsEnds() error {
+func (t roleFinder) takeLinksAsEnds() error {
 	slices.SortFunc(t.links, func(a, b *column) int { return a.at - b.at })
 	from, to := t.links[0], t.links[1]
 	named := strings.Join(t.words(), "")
@@ -164,7 +169,7 @@ func (t *table) takeLinksAsEnds() error {
 		from, to, isOpposed = to, from, false
 	}
 	if isOpposed || t.given.one("type") == "" && t.mayBeNodes(t.columns[from.at], t.columns[to.at]) {
-		return askWhetherEnds(t, from, to)
+		return askWhetherEnds(t.table, from, to)
 	}
 	t.from, t.to, t.links = t.columns[from.at], t.columns[to.at], nil
 	t.from.target, t.to.target = from.target, to.target
@@ -172,7 +177,7 @@ func (t *table) takeLinksAsEnds() error {
 }
 
 // guessEnds decides which nodes an edge list refers to: those of the only table with ids; or, if no file has nodes, new ones.
-func (t *table) guessEnds(keyed []*table) error {
+func (t roleFinder) guessEnds(keyed []*table) error {
 	label := defaultLabel
 	switch {
 	case len(keyed) > 0 && !slices.ContainsFunc(keyed, func(o *table) bool { return o.labels[0] != keyed[0].labels[0] }):
@@ -195,7 +200,7 @@ func (t *table) guessEnds(keyed []*table) error {
 	return nil
 }
 
-func (t *table) guessLinks(keyed []*table) {
+func (t roleFinder) guessLinks(keyed []*table) {
 	for _, other := range keyed {
 		label := other.labels[0]
 		c := t.column(label + "id")
@@ -214,7 +219,7 @@ func (t *table) guessLinks(keyed []*table) {
 	}
 }
 
-func (t *table) guessType(edgeList bool) {
+func (t roleFinder) guessType(edgeList bool) {
 	t.plan.Guessed = true
 	switch c := t.column("type"); {
 	case c != nil && c.directions > 0 && c.directions+c.empty == t.rows:
@@ -234,13 +239,13 @@ func (t *table) guessType(edgeList bool) {
 const numbering = "0123456789-_ ()"
 
 // stem returns the words of the file's name, without a number at its end.
-func (t *table) stem() []string {
+func (t roleFinder) stem() []string {
 	stem, _ := t.nameParts()
 	return strings.FieldsFunc(strings.TrimRight(norm.NFC.String(stem), numbering), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
 // words returns the stem with capitals, and in the singular.
-func (t *table) words() []string {
+func (t roleFinder) words() []string {
 	words := t.stem()
 	for i, word := range words {
 		if word == strings.ToUpper(word) {

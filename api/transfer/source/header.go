@@ -165,7 +165,7 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 	}
 	t.numberRepeats()
 	t.addPartition()
-	t.hidePosition()
+	t.roles().hidePosition()
 	return t.declareColumns()
 }
 

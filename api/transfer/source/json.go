@@ -215,7 +215,7 @@ func (in *input) addCollection(items jsonItems) error {
 	default:
 		t := &table{input: in, names: names}
 		t.typed = t.plainRecords(items, positions)
-		t.numberNodes()
+		t.roles().numberNodes()
 		in.plan.tables = append(in.plan.tables, t)
 	}
 	return nil

@@ -25,7 +25,7 @@ var (
 	paddedAmount = regexp.MustCompile(`^\D*\d+\.\d+$`)
 )
 
-func (t *table) tallyTyped(c *column, line int) {
+func (t surveyor) tallyTyped(c *column, line int) {
 	k, cell := &c.kinds, t.cells[c.at]
 	if cell.Error {
 		return
@@ -86,7 +86,7 @@ func (k *kindTally) common(widen bool) value.Kind {
 }
 
 // settleKinds decides about a typed column whose cells differ in kind, or are shown as codes.
-func (t *table) settleKinds(c *column) {
+func (t surveyor) settleKinds(c *column) {
 	k := &c.kinds
 	if kind, cells := k.usual(); k.code != "" {
 		t.keepAsWritten(c, "the sheet shows "+k.code)
@@ -97,7 +97,7 @@ func (t *table) settleKinds(c *column) {
 	}
 }
 
-func (t *table) noteMixed(c *column, usual value.Kind) {
+func (t surveyor) noteMixed(c *column, usual value.Kind) {
 	for kind, line := range c.kinds.lines {
 		if kind := value.Kind(kind); line > 0 && c.kinds.widened(kind) != usual {
 			t.note("%s has values of several types, and each keeps its own: %s in line %d, %s in line %d; --column %[1]s:string makes all text",

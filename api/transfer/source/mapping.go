@@ -21,7 +21,7 @@ const none = "none"
 func (p *Plan) addTables() (first error) {
 	all := p.tables
 	for _, t := range all {
-		t.preview.problem = t.survey()
+		t.preview.problem = t.surveyor().survey()
 		first = cmp.Or(first, t.preview.problem)
 	}
 	run := func(stages ...func(*table) error) {
@@ -36,10 +36,11 @@ func (p *Plan) addTables() (first error) {
 			}
 		}
 	}
-	run(checkHeader, (*table).settleTypes)
+	run(checkHeader, bySurveyor(surveyor.settleTypes))
 	p.tables = slices.DeleteFunc(slices.Clone(all), func(t *table) bool { return t.preview.problem != nil })
-	run((*table).doubtEdges, (*table).takeEnds, (*table).takeOptions, (*table).guessRelationships, (*table).refuseDoubts)
-	run((*table).settleValues, (*table).settle)
+	run(byRoleFinder(roleFinder.doubtEdges), (*table).takeEnds, (*table).takeOptions)
+	run(byRoleFinder(roleFinder.guessRelationships), byRoleFinder(roleFinder.refuseDoubts))
+	run(bySurveyor(surveyor.settleValues), (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
 	run((*table).findTargets, refuseRivalLinks)
 	if p.tables = all; first != nil {
@@ -50,6 +51,14 @@ func (p *Plan) addTables() (first error) {
 	}
 	p.describeTables()
 	return nil
+}
+
+func bySurveyor(stage func(surveyor) error) func(*table) error {
+	return func(t *table) error { return stage(t.surveyor()) }
+}
+
+func byRoleFinder(stage func(roleFinder) error) func(*table) error {
+	return func(t *table) error { return stage(t.roles()) }
 }
 
 func (p *Plan) describeTables() {
@@ -74,14 +83,14 @@ func (t *table) takeOptions() (err error) {
 	switch name := t.given.one("id"); {
 	case name == none && t.plain:
 		t.use("id")
-	case name != "" && name != none && t.from == nil && (t.ownOption("id") || !t.listsEdges()):
+	case name != "" && name != none && t.from == nil && (t.ownOption("id") || !t.roles().listsEdges()):
 		t.use("id")
 		if err := t.takeKey(name); err != nil {
 			return err
 		}
 	}
-	t.guessNodes()
-	if t.plain && t.key == nil && t.labels != nil && t.given.one("id") == "" && !t.listsEdges() && t.mergeKey() != "" {
+	t.roles().guessNodes()
+	if t.plain && t.key == nil && t.labels != nil && t.given.one("id") == "" && !t.roles().listsEdges() && t.mergeKey() != "" {
 		t.key = t.column(t.mergeKey())
 	}
 	return nil
@@ -98,7 +107,7 @@ func (t *table) takeKey(name string) error {
 
 // takeNameColumns takes the columns that options name for labels and types. Each applies to the tables that have it.
 func (t *table) takeNameColumns() {
-	edges := t.listsEdges()
+	edges := t.roles().listsEdges()
 	if c := t.column(t.given.one("label-column")); c != nil && (!edges || t.key != nil) {
 		t.use("label-column")
 		if c.property = ""; !slices.Contains(t.labelColumns, c) {
@@ -119,7 +128,7 @@ func (t *table) required(option, name string) (*column, error) {
 }
 
 func (t *table) takeEnds() error {
-	from, to := t.endColumns()
+	from, to := t.roles().endColumns()
 	return cmp.Or(t.takeEnd("from", &t.from, from), t.takeEnd("to", &t.to, to))
 }
 

@@ -105,7 +105,7 @@ func (in *input) holdsNodes() bool { return in.document != nil && isNodeArray(in
 func (in *input) holdsLinks() bool { return in.document != nil && isLinkArray(in.array) }
 
 // numberNodes gives the nodes of a document that have no id a column with their positions.
-func (t *table) numberNodes() {
+func (t roleFinder) numberNodes() {
 	if !t.holdsNodes() || slices.ContainsFunc(t.names, func(name string) bool {
 		return slices.Contains([]string{"id", "nodeid", positionField}, sheet.Fold(name))
 	}) {
@@ -126,7 +126,7 @@ func (t *table) numberNodes() {
 }
 
 // hidePosition keeps the column of numberNodes from being stored.
-func (t *table) hidePosition() {
+func (t roleFinder) hidePosition() {
 	if t.numbered {
 		c := t.columns[len(t.names)-1]
 		c.property, c.typ, c.declared = "", record.Type{Kind: value.KindInt}, true
@@ -134,7 +134,7 @@ func (t *table) hidePosition() {
 }
 
 // refuseLinksAsNodes refuses to make nodes of the links of a document because their ends are not recognized.
-func (t *table) refuseLinksAsNodes() error {
+func (t roleFinder) refuseLinksAsNodes() error {
 	if !t.holdsLinks() || t.from != nil || t.to != nil || t.ownOption("label") ||
 		!slices.ContainsFunc(t.plan.tables, func(o *table) bool { return o.document == t.document && o.holdsNodes() }) {
 		return nil

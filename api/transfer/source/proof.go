@@ -109,8 +109,8 @@ func (t headerProof) hasUsedName() bool {
 			}
 		}
 	}
-	from, _ := t.endColumns()
-	key := t.likelyKey()
+	from, _ := t.roles().endColumns()
+	key := t.roles().likelyKey()
 	if from != nil || key == nil || key.at > 0 {
 		return from != nil && !strings.Contains(from.name, "1") // node1 may be a node
 	}

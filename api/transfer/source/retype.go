@@ -26,7 +26,7 @@ type Owner struct {
 // owner returns what the rows become. Where a column says that, the table's name stands in, and named is false.
 func (t *table) owner() (o Owner, named bool) {
 	if t.from != nil && t.key == nil {
-		return Owner{cmp.Or(t.relationshipType, strings.Join(t.words(), "")), true}, t.typeColumn == nil
+		return Owner{cmp.Or(t.relationshipType, strings.Join(t.roles().words(), "")), true}, t.typeColumn == nil
 	}
 	return Owner{Name: cmp.Or(t.labels...)}, !t.labelled
 }
@@ -143,7 +143,7 @@ func (m member) become(kind value.Kind, why string) {
 	case own == kind:
 	case kind == value.KindString && isNumber(own):
 		m.becomes = value.KindNull
-		m.t.keepAsWritten(m.column, why)
+		m.t.surveyor().keepAsWritten(m.column, why)
 		m.t.typeLinks()
 	default:
 		m.becomes = kind

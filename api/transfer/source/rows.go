@@ -129,7 +129,7 @@ func (t *table) convert(r *record.Record, cells []sheet.Cell) *record.Fault {
 				cells[c.at].Text, t.layout.HeaderLine, c.name)
 		}
 	}
-	if fault := cmp.Or(t.checkCells(r.Line), t.checkUnsurveyed(r.Line, cells), t.checkLinks(r.Line, cells)); fault != nil {
+	if fault := cmp.Or(t.checkCells(r.Line), t.surveyor().checkUnsurveyed(r.Line, cells), t.checkLinks(r.Line, cells)); fault != nil {
 		return fault
 	}
 	take := t.takeNode

@@ -69,15 +69,15 @@ func respelledAmong(family []member) (doubt error, isKey bool) {
 		joined := *m.column
 		joined.spellings.lengths = lengths
 		if cell, question := joined.respelled(); cell.Line > 0 {
-			return m.t.named(record.Faultf(cell.Line, m.at+1, question, m.name, cell.Text)), m.t.hasKeys(m.column)
+			return m.t.named(record.Faultf(cell.Line, m.at+1, question, m.name, cell.Text)), m.t.surveyor().hasKeys(m.column)
 		}
 	}
 	return nil, false
 }
 
 // hasKeys reports whether a column names the row's node or relationship, or the nodes of relationships.
-func (t *table) hasKeys(c *column) bool {
-	return c == t.key || c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at }) || member{t, c}.isMergeKey()
+func (t surveyor) hasKeys(c *column) bool {
+	return c == t.key || c == t.from || c == t.to || slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at }) || member{t.table, c}.isMergeKey()
 }
 
 // isMergeKey reports whether a merge finds the rows' nodes or relationships by the column.
@@ -88,7 +88,7 @@ func (m member) isMergeKey() bool {
 }
 
 // settleValues decides what depends on both the cells and the role of a column, for all formats.
-func (t *table) settleValues() error {
+func (t surveyor) settleValues() error {
 	var doubt *record.Fault
 	for _, c := range t.columns {
 		if c.declared || c.property == "" {
@@ -125,7 +125,7 @@ func (t *table) settleValues() error {
 // maxQuestionBytes bounds the questions in one error.
 const maxQuestionBytes = 4000
 
-func (t *table) keepAsWritten(c *column, why string) {
+func (t surveyor) keepAsWritten(c *column, why string) {
 	number := "double"
 	if c.typ.Kind != value.KindFloat && c.kinds.counts[value.KindFloat] == 0 {
 		number = "long"

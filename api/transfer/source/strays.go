@@ -26,12 +26,12 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 	if t.typed != nil && !t.worksheet || t.exported {
 		return row
 	}
-	key, names := t.likelyKey(), make([]string, len(t.names))
+	key, names := t.roles().likelyKey(), make([]string, len(t.names))
 	for at, name := range t.names {
 		names[at] = bareName(name)
 	}
 	slices.Sort(names)
-	mayHaveTotals, skips := t.mayHaveTotals(), t.given.one("totals") == "skip"
+	mayHaveTotals, skips := t.surveyor().mayHaveTotals(), t.given.one("totals") == "skip"
 	var first []bool // by column, whether the first row has a figure
 	return func(line int, cells []sheet.Cell) error {
 		isApart := t.isApart && first != nil
@@ -40,7 +40,7 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 		}
 		if hasNames(cells, names) && (len(names) > 1 || t.given.one("header-line") == "") {
 			return bad(record.Faultf(line, 0, "the row repeats the header: delete it, or say --header-line if it is the header"))
-		} else if !mayHaveTotals && !t.hasTotalsAsID(cells) {
+		} else if !mayHaveTotals && !t.surveyor().hasTotalsAsID(cells) {
 			return row(line, cells)
 		}
 		at, alone := findTotals(cells[:len(names)], key)
@@ -76,11 +76,11 @@ func isUnlike(cells []sheet.Cell, first []bool) bool {
 }
 
 // hasTotalsAsID is the only sign that counts below a header with roles, whose format has no totals unless a spreadsheet has added them.
-func (t *table) hasTotalsAsID(cells []sheet.Cell) bool {
+func (t surveyor) hasTotalsAsID(cells []sheet.Cell) bool {
 	return !t.plain && t.key != nil && t.given.one("totals") != "keep" && slices.Contains(totals, strings.ToLower(cells[t.key.at].Text))
 }
 
-func (t *table) mayHaveTotals() bool {
+func (t surveyor) mayHaveTotals() bool {
 	return t.plain && !t.edgeListed && (t.typed == nil || t.worksheet) && t.given.one("totals") != "keep"
 }
 
@@ -110,8 +110,8 @@ func (s *sum) endsIn(line int) bool {
 }
 
 // findSums looks whether the last row has the sum of a column, whatever it is called, and then surveys the table without it.
-func (t *table) findSums() error {
-	if t.Head != nil || !t.mayHaveTotals() || !slices.ContainsFunc(t.columns, func(c *column) bool { return c.sum.endsIn(t.lastLine) && c != t.likelyKey() }) {
+func (t surveyor) findSums() error {
+	if t.Head != nil || !t.mayHaveTotals() || !slices.ContainsFunc(t.columns, func(c *column) bool { return c.sum.endsIn(t.lastLine) && c != t.roles().likelyKey() }) {
 		return nil
 	}
 	t.lineOfSums, t.rows = t.lastLine, 0

@@ -24,8 +24,13 @@ type findings struct {
 	empty, nullTexts, directions, json int
 }
 
+// surveyor reads all rows before anything is written, and settles the types of the columns by what it has seen.
+type surveyor struct{ *table }
+
+func (t *table) surveyor() surveyor { return surveyor{t} }
+
 // survey reads the header, and all rows if the type or the style of a column depends on them.
-func (t *table) survey() error {
+func (t surveyor) survey() error {
 	t.use("null")
 	read := t.surveyText
 	if t.typed != nil {
@@ -47,7 +52,7 @@ func (t *table) survey() error {
 	return t.findSums()
 }
 
-func (t *table) surveyText(text io.Reader) (err error) {
+func (t surveyor) surveyText(text io.Reader) (err error) {
 	if t.layout, err = t.given.layout(); err != nil {
 		return err
 	}
@@ -96,7 +101,7 @@ type rowFunc = func(line int, cells []sheet.Cell) error
 
 func ignoreFault(*record.Fault) error { return nil }
 
-func (t *table) tally(each func(rowFunc) error) error {
+func (t surveyor) tally(each func(rowFunc) error) error {
 	open := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool {
 		if c == t.typeColumn {
 			return t.given.one("type") == ""
@@ -134,7 +139,7 @@ func (t *table) tally(each func(rowFunc) error) error {
 // echoRows is how many rows are compared with the names in the header.
 const echoRows = 100_000
 
-func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
+func (t surveyor) tallyCell(c *column, line int, cell sheet.Cell) {
 	if t.isPlainText() && (!t.tallyQuotes(c, line, cell) || c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind)) {
 		return
 	}
@@ -162,11 +167,11 @@ func (t *table) tallyCell(c *column, line int, cell sheet.Cell) {
 }
 
 // checkUnsurveyed refuses a row of a stream with which the survey, which saw only the head, would have decided otherwise or asked.
-func (t *table) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
+func (t surveyor) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 	if t.Head == nil || t.typed != nil {
 		return nil
 	}
-	surveyed := *t
+	surveyed := *t.table
 	for _, c := range t.columns {
 		cell, isText := cells[c.at], c.typ.Kind == value.KindString
 		if c.property == "" && !t.hasKeys(c) || c.declared && !t.plain && !slices.Contains(styled, c.typ.Kind) || isText && c.tally.Cells() > 0 && !cell.Quoted && cell.Text != missingInR {
@@ -174,8 +179,8 @@ func (t *table) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 		}
 		late, counted := *c, c.tally.Cells()
 		late.property = c.name
-		surveyed.tallyCell(&late, line, cell)
-		if fault := cmp.Or(surveyed.doubtQuotes(&late), t.doubtStyle(&late)); fault != nil && fault.Line == line {
+		surveyed.surveyor().tallyCell(&late, line, cell)
+		if fault := cmp.Or(surveyed.surveyor().doubtQuotes(&late), t.doubtStyle(&late)); fault != nil && fault.Line == line {
 			return fault
 		}
 		kind, _ := late.tally.Kind()
@@ -195,7 +200,7 @@ func (c *column) isContradictedBy(text string) bool {
 }
 
 // doubtStyle refuses a column that has a number or a date with two readings.
-func (t *table) doubtStyle(c *column) *record.Fault {
+func (t surveyor) doubtStyle(c *column) *record.Fault {
 	if cell, why := c.tally.Doubt(t.pointsGroup && (t.plain || c.typ.Kind == value.KindInt), c.declared); cell.Line > 0 && c.typ.Kind != value.KindString && (c.declared || c.tally.Marked.Line == 0) {
 		return record.Faultf(cell.Line, c.at+1, "%s: %.40q %s; --column %[1]s:string keeps it as it is written", c.name, cell.Text, why)
 	}
@@ -203,7 +208,7 @@ func (t *table) doubtStyle(c *column) *record.Fault {
 }
 
 // settleTypes gives each column its type and its style: the one that was given, else its own.
-func (t *table) settleTypes() error {
+func (t surveyor) settleTypes() error {
 	t.pointsGroup = strings.IndexByte(";\t|", t.layout.Separator) >= 0 || slices.ContainsFunc(t.columns, func(c *column) bool {
 		kind, _ := c.tally.Kind()
 		return c.tally.Style().Decimal == ',' && isNumber(kind)

@@ -38,7 +38,7 @@ func (p *Plan) keyedBeside(t *table) []*table {
 // hasNodes reports whether some file is not known to list edges. A table that lists them never stops doing so.
 func (p *Plan) hasNodes() bool {
 	x := &p.index
-	for x.edgeLists < len(p.tables) && p.tables[x.edgeLists].listsEdges() {
+	for x.edgeLists < len(p.tables) && p.tables[x.edgeLists].roles().listsEdges() {
 		x.edgeLists++
 	}
 	return p.graphs > 0 || x.edgeLists < len(p.tables)

@@ -119,7 +119,7 @@ func (t *table) checkCells(line int) *record.Fault {
 		if !cell.Error || slices.Contains(t.nulls, cell.Value.Str()) || t.worksheet && t.plain && c.declared && c.typ == stringType {
 			continue
 		}
-		if c.property != "" || t.hasKeys(c) || c == t.typeColumn || slices.Contains(t.labelColumns, c) {
+		if c.property != "" || t.surveyor().hasKeys(c) || c == t.typeColumn || slices.Contains(t.labelColumns, c) {
 			return record.Faultf(line, at+1, "%s has no value but %.80s: correct it, or say --null '%.80[2]s' or --column %[1]s:ignore", c.name, cell.Value.Str())
 		}
 	}

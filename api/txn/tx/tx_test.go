@@ -524,7 +524,7 @@ func TestCommit_SchemaCommandsTakeEffectTogether(t *testing.T) {
 	if err := b.commit(good); err != nil {
 		t.Fatal(err)
 	}
-	if got := b.applied.Indexes(); len(got) != 2 {
+	if got := b.applied.Schema().Indexes(); len(got) != 2 {
 		t.Errorf("got indexes %v, want two", got)
 	}
 }

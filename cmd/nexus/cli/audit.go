@@ -16,7 +16,12 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
-func (p *program) auditCommand() *cobra.Command {
+// auditCommands are the commands under "nexus audit".
+type auditCommands struct{ *program }
+
+func (p *program) audit() auditCommands { return auditCommands{p} }
+
+func (p auditCommands) auditCommand() *cobra.Command {
 	command := &cobra.Command{Use: "audit", Short: "Check a node's audit log", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(p.auditVerifyCommand(), p.auditHeadsCommand())
 	return command
@@ -28,7 +33,7 @@ const (
 	maxHeadsBytes = 16 << 20
 )
 
-func (p *program) auditHeadsCommand() *cobra.Command {
+func (p auditCommands) auditHeadsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "heads", Short: "Show each node's latest audit record known to the cluster, for audit verify --heads (operator key)",
 		Args: cobra.NoArgs,
@@ -38,7 +43,7 @@ func (p *program) auditHeadsCommand() *cobra.Command {
 	}
 }
 
-func (p *program) auditVerifyCommand() *cobra.Command {
+func (p auditCommands) auditVerifyCommand() *cobra.Command {
 	var data, heads string
 	var offline bool
 	command := &cobra.Command{
@@ -63,7 +68,7 @@ func (p *program) auditVerifyCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) verifyAudit(ctx context.Context, data, headsFile string, offline bool) error {
+func (p auditCommands) verifyAudit(ctx context.Context, data, headsFile string, offline bool) error {
 	id, err := provision.ReadNodeID(data)
 	if err != nil {
 		return err
@@ -94,7 +99,7 @@ func (p *program) verifyAudit(ctx context.Context, data, headsFile string, offli
 }
 
 // verifyInherited checks the chains that a node has inherited, and that it still has each chain that the cluster has assigned to it.
-func (p *program) verifyInherited(dir, self string, known []types.AuditHead) (chains []any, err error) {
+func (p auditCommands) verifyInherited(dir, self string, known []types.AuditHead) (chains []any, err error) {
 	ids, err := audit.InheritedFrom(dir)
 	if err != nil {
 		return nil, err
@@ -131,7 +136,7 @@ func chainRow(id string, report audit.Report, heads int) map[string]any {
 }
 
 // auditHeads returns the heads of the audit logs that the cluster has recorded.
-func (p *program) auditHeads(ctx context.Context, file string) ([]types.AuditHead, error) {
+func (p auditCommands) auditHeads(ctx context.Context, file string) ([]types.AuditHead, error) {
 	text, err := p.readHeads(ctx, file)
 	if err != nil {
 		return nil, err
@@ -153,7 +158,7 @@ func headsOf(known []types.AuditHead, id string) (heads []audit.Head) {
 }
 
 // readHeads reads the heads from a file or standard input, or asks the cluster if no file is named.
-func (p *program) readHeads(ctx context.Context, file string) ([]byte, error) {
+func (p auditCommands) readHeads(ctx context.Context, file string) ([]byte, error) {
 	if file == "" {
 		return p.fetch(ctx, http.MethodGet, auditHeadsPath, nil)
 	}

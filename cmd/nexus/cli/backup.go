@@ -18,7 +18,12 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func (p *program) backupCommand() *cobra.Command {
+// backupCommands write, list, verify and restore backups, and export and import tenants.
+type backupCommands struct{ *program }
+
+func (p *program) backups() backupCommands { return backupCommands{p} }
+
+func (p backupCommands) backupCommand() *cobra.Command {
 	command := &cobra.Command{Use: "backup", Short: "Back up a cluster; list, verify and restore backups", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(p.backupCreateCommand(), p.backupListCommand(), p.backupVerifyCommand(), p.backupRestoreCommand())
 	return command
@@ -48,7 +53,7 @@ func (o *s3Options) addFlags(command *cobra.Command) {
 	command.Flags().StringVar(&o.addressing, "s3-addressing", "", "where requests name the bucket: auto (default), path or virtual")
 }
 
-func (p *program) backupCreateCommand() *cobra.Command {
+func (p backupCommands) backupCreateCommand() *cobra.Command {
 	var o saveOptions
 	var stopped string
 	command := &cobra.Command{
@@ -77,7 +82,7 @@ func (p *program) backupCreateCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) tenantExportCommand() *cobra.Command {
+func (p backupCommands) tenantExportCommand() *cobra.Command {
 	var o saveOptions
 	command := &cobra.Command{
 		Use: "export TENANT FILE|URL|-", Short: "Write a tenant's databases, limits and keys to a file", Args: cobra.ExactArgs(2),
@@ -101,7 +106,7 @@ func (p *program) tenantExportCommand() *cobra.Command {
 }
 
 // readStopped makes a backup of a stopped node.
-func (p *program) readStopped(ctx context.Context, dir string, read func(io.Reader) error) error {
+func (p backupCommands) readStopped(ctx context.Context, dir string, read func(io.Reader) error) error {
 	return p.withImage(ctx, &sourceOptions{path: dir}, func(image *restore.Image) error {
 		in, out := io.Pipe()
 		var writer sync.WaitGroup
@@ -135,7 +140,7 @@ func openVault(secretFile string, recipients []string, s3 s3Options) (vault rest
 }
 
 // save stores the backup that fetch brings.
-func (p *program) save(ctx context.Context, o saveOptions, fetch func(read func(io.Reader) error) error) error {
+func (p backupCommands) save(ctx context.Context, o saveOptions, fetch func(read func(io.Reader) error) error) error {
 	vault, err := openVault(o.secretFile, o.recipients, o.s3)
 	if err != nil {
 		return err
@@ -162,7 +167,7 @@ func (p *program) save(ctx context.Context, o saveOptions, fetch func(read func(
 	return fetch(func(in io.Reader) error { return p.store(ctx, o.path, vault, base, in) })
 }
 
-func (p *program) store(ctx context.Context, path string, vault restore.Vault, base *backup.Contents, in io.Reader) error {
+func (p backupCommands) store(ctx context.Context, path string, vault restore.Vault, base *backup.Contents, in io.Reader) error {
 	r, err := backup.NewReader(in)
 	if err != nil {
 		return fmt.Errorf("what the node sent is not a backup: %w", err)

@@ -8,7 +8,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
 )
 
-func (p *program) backupListCommand() *cobra.Command {
+func (p backupCommands) backupListCommand() *cobra.Command {
 	var secretFile string
 	var s3 s3Options
 	command := &cobra.Command{

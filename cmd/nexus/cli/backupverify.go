@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func (p *program) backupVerifyCommand() *cobra.Command {
+func (p backupCommands) backupVerifyCommand() *cobra.Command {
 	var o sourceOptions
 	command := &cobra.Command{
 		Use: "verify SOURCE", Short: "Verify a backup without a cluster, and list its contents", Args: cobra.ExactArgs(1),
@@ -27,7 +27,7 @@ func (p *program) backupVerifyCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) verifyImage(ctx context.Context, image *restore.Image) error {
+func (p backupCommands) verifyImage(ctx context.Context, image *restore.Image) error {
 	noteIncomplete(p.printer(), image)
 	rows := []map[string]any{}
 	for _, tenant := range image.Registry().Tenants() {

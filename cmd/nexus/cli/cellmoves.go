@@ -17,7 +17,7 @@ import (
 // moveColumns are the columns of a move in tables.
 var moveColumns = []string{"tenant_id", "cell", "epoch", "moving"}
 
-func (p *program) tenantMoveCommand() *cobra.Command {
+func (p cellCommands) tenantMoveCommand() *cobra.Command {
 	var to string
 	var noWait, cancel bool
 	command := &cobra.Command{
@@ -45,7 +45,7 @@ func (p *program) tenantMoveCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) cellMovesCommand() *cobra.Command {
+func (p cellCommands) cellMovesCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "moves", Short: "List the moves of all cells, with their progress and what blocks them", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -59,7 +59,7 @@ func blockedIn(c types.Cell) string {
 	return fmt.Sprintf(`%s: tenants %d, blocked %d (see "nexus cell moves"); %s`, c.Name, c.Tenants, c.Blocked, c.Obstacle)
 }
 
-func (p *program) moveTenant(ctx context.Context, id, to string, wait bool) error {
+func (p cellCommands) moveTenant(ctx context.Context, id, to string, wait bool) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (p *program) moveTenant(ctx context.Context, id, to string, wait bool) erro
 
 // follow waits for work that continues without this command, and prints each change of its state. look returns "" at its end. A
 // temporary failure does not end the wait.
-func (p *program) follow(ctx context.Context, work string, look func(*client.Client) (state string, err error)) error {
+func (p cellCommands) follow(ctx context.Context, work string, look func(*client.Client) (state string, err error)) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err

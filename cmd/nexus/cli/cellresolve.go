@@ -12,7 +12,7 @@ import (
 const discardedUsers = "if this has deleted a lost tenant of a HiveHub user, and not only a diverged copy, the user gets a new tenant with the status " +
 	"that the hub has: if you had suspended the old one, suspend its user at the hub"
 
-func (p *program) cellDiscardCommand() *cobra.Command {
+func (p cellCommands) cellDiscardCommand() *cobra.Command {
 	var confirmed bool
 	command := &cobra.Command{
 		Use: "discard NAME ID... --yes", Short: "Give up tenants that a cell has lost, or delete its diverged copies", Args: cobra.MinimumNArgs(2),

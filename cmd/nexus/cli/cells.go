@@ -23,7 +23,12 @@ const cellsPath = "/admin/cells"
 
 func cellPath(name string) string { return cellsPath + "/" + url.PathEscape(name) }
 
-func (p *program) cellCommand() *cobra.Command {
+// cellCommands manage the cells of a service, and move tenants between them.
+type cellCommands struct{ *program }
+
+func (p *program) cells() cellCommands { return cellCommands{p} }
+
+func (p cellCommands) cellCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use: "cell", Short: "Run several clusters as one service (operator key)", Args: cobra.NoArgs, RunE: needsSubcommand,
 		Long: "A cell is a cluster. Each tenant lives in one, and is reached through any. The first cluster is the home, which knows where\n" +
@@ -69,7 +74,7 @@ func (t *cellTraits) change() (change types.CellChange, err error) {
 	return change, nil
 }
 
-func (p *program) cellAddCommand() *cobra.Command {
+func (p cellCommands) cellAddCommand() *cobra.Command {
 	var traits cellTraits
 	var replace bool
 	command := &cobra.Command{
@@ -96,7 +101,7 @@ func (p *program) cellAddCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) addCell(ctx context.Context, request types.CellRequest) error {
+func (p cellCommands) addCell(ctx context.Context, request types.CellRequest) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err
@@ -113,7 +118,7 @@ func (p *program) addCell(ctx context.Context, request types.CellRequest) error 
 	return err
 }
 
-func (p *program) cellJoinCommand() *cobra.Command {
+func (p cellCommands) cellJoinCommand() *cobra.Command {
 	var tokenFile string
 	command := &cobra.Command{
 		Use: "join", Short: `Make the cluster at --addr a cell, with the token of "cell add"`, Args: cobra.NoArgs,
@@ -133,7 +138,7 @@ func (p *program) cellJoinCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) readCellToken(ctx context.Context, file string) (string, error) {
+func (p cellCommands) readCellToken(ctx context.Context, file string) (string, error) {
 	if file != "" {
 		content, err := readTextFile(file, maxSecretBytes)
 		return string(content), err
@@ -147,7 +152,7 @@ func (p *program) readCellToken(ctx context.Context, file string) (string, error
 // cellColumns are the columns of one cell in tables.
 var cellColumns = []string{"name", "state", "labels", "dedicated", "cluster_id"}
 
-func (p *program) cellListCommand() *cobra.Command {
+func (p cellCommands) cellListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "ls", Short: "List the cells, with their tenants and room", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -178,7 +183,7 @@ func cellTable(list []types.Cell) output.Table {
 	return table
 }
 
-func (p *program) noteCells(list types.CellList) {
+func (p cellCommands) noteCells(list types.CellList) {
 	switch {
 	case len(list.Cells) == 0:
 		p.printer().Note(`this is a single cluster: "nexus cell add" makes it the home of others`)
@@ -195,7 +200,7 @@ func (p *program) noteCells(list types.CellList) {
 	}
 }
 
-func (p *program) cellSetCommand() *cobra.Command {
+func (p cellCommands) cellSetCommand() *cobra.Command {
 	var traits cellTraits
 	command := &cobra.Command{
 		Use: "set NAME", Short: "Change which new tenants a cell gets", Args: cobra.ExactArgs(1),
@@ -214,7 +219,7 @@ func (p *program) cellSetCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) cellDrainCommand() *cobra.Command {
+func (p cellCommands) cellDrainCommand() *cobra.Command {
 	var wait, undo bool
 	command := &cobra.Command{
 		Use: "drain NAME", Short: "Move all tenants of a cell to others while they work", Args: cobra.ExactArgs(1),
@@ -233,7 +238,7 @@ func (p *program) cellDrainCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) awaitEmptyCell(ctx context.Context, name string) error {
+func (p cellCommands) awaitEmptyCell(ctx context.Context, name string) error {
 	return p.follow(ctx, "the drain of "+name, func(cluster *client.Client) (string, error) {
 		var list types.CellList
 		if err := cluster.Into(ctx, http.MethodGet, cellsPath, nil, &list); err != nil {
@@ -259,7 +264,7 @@ func (p *program) awaitEmptyCell(ctx context.Context, name string) error {
 	})
 }
 
-func (p *program) cellRemoveCommand() *cobra.Command {
+func (p cellCommands) cellRemoveCommand() *cobra.Command {
 	var force bool
 	command := &cobra.Command{
 		Use: "remove NAME", Short: "Remove a drained cell from the service", Args: cobra.ExactArgs(1),
@@ -275,7 +280,7 @@ func (p *program) cellRemoveCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) cellLeaveCommand() *cobra.Command {
+func (p cellCommands) cellLeaveCommand() *cobra.Command {
 	var force bool
 	command := &cobra.Command{
 		Use: "leave", Short: "Make the cell at --addr a single cluster again", Args: cobra.NoArgs,

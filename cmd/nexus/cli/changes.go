@@ -32,13 +32,13 @@ type changesOptions struct {
 	follow                      bool
 }
 
-func (p *program) changesCommand() *cobra.Command {
+func (p dataCommands) changesCommand() *cobra.Command {
 	var o changesOptions
 	command := &cobra.Command{
 		Use:   "changes",
 		Short: "Print the changes of a database as JSON Lines, and follow them",
 		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return o.run(c.Context(), p) },
+		RunE:  func(c *cobra.Command, _ []string) error { return o.run(c.Context(), p.program) },
 	}
 	command.Flags().StringVar(&o.database, "database", "", "database (default: default)")
 	command.Flags().StringVar(&o.after, "after", "", "where to begin unless the cursor file exists: a cursor, earliest or now")

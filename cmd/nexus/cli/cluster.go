@@ -13,11 +13,16 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
-func (p *program) clusterCommand() *cobra.Command {
+// clusterCommands manage a running cluster and its members.
+type clusterCommands struct{ *program }
+
+func (p *program) cluster() clusterCommands { return clusterCommands{p} }
+
+func (p clusterCommands) clusterCommand() *cobra.Command {
 	command := &cobra.Command{Use: "cluster", Short: "Create, inspect and manage a cluster", Args: cobra.NoArgs, RunE: needsSubcommand}
-	command.AddCommand(p.clusterInitCommand(), p.clusterStatusCommand(), p.clusterMembersCommand(), p.transferLeaderCommand(),
-		p.drainCommand(), p.removeCommand(), p.inviteCommand(), p.joinCommand(), p.renewCommand(), p.recoverCommand())
-	command.AddCommand(p.clusterLimitsCommand(), p.clusterEraseCommand(), p.clusterExpiryCommand(), p.repairTimeCommand(), p.secretsCommand(), p.seedCommand())
+	command.AddCommand(p.setup().clusterInitCommand(), p.doctor().clusterStatusCommand(), p.clusterMembersCommand(), p.transferLeaderCommand(),
+		p.drainCommand(), p.removeCommand(), p.setup().inviteCommand(), p.setup().joinCommand(), p.setup().renewCommand(), p.setup().recoverCommand())
+	command.AddCommand(p.clusterLimitsCommand(), p.clusterEraseCommand(), p.clusterExpiryCommand(), p.repairTimeCommand(), p.setup().secretsCommand(), p.setup().seedCommand())
 	return command
 }
 
@@ -26,7 +31,7 @@ func needsSubcommand(c *cobra.Command, _ []string) error {
 	return usage("%s requires a subcommand: see %s --help", c.CommandPath(), c.CommandPath())
 }
 
-func (p *program) clusterInitCommand() *cobra.Command {
+func (p setupCommands) clusterInitCommand() *cobra.Command {
 	var dir string
 	var nodes, add, join []string
 	command := &cobra.Command{
@@ -76,7 +81,7 @@ func parseNodes(texts []string) ([]provision.NodeSpec, error) {
 	return nodes, nil
 }
 
-func (p *program) clusterInit(dir string, texts []string) error {
+func (p setupCommands) clusterInit(dir string, texts []string) error {
 	nodes, err := parseNodes(texts)
 	if err != nil {
 		return err
@@ -94,7 +99,7 @@ func (p *program) clusterInit(dir string, texts []string) error {
 	return nil
 }
 
-func (p *program) clusterAdd(dir string, texts, join []string) error {
+func (p setupCommands) clusterAdd(dir string, texts, join []string) error {
 	nodes, err := parseNodes(texts)
 	if err != nil {
 		return err
@@ -118,7 +123,7 @@ func (p *program) clusterAdd(dir string, texts, join []string) error {
 }
 
 // printNodes prints the nodes whose folders were created.
-func (p *program) printNodes(made provision.Made) error {
+func (p setupCommands) printNodes(made provision.Made) error {
 	type row struct {
 		ID        string `json:"id"`
 		Name      string `json:"name"`
@@ -135,7 +140,7 @@ func (p *program) printNodes(made provision.Made) error {
 	return p.printValue(map[string]any{"nodes": rows}, "nodes", []string{"name", "id", "http", "peer", "data"})
 }
 
-func (p *program) clusterMembersCommand() *cobra.Command {
+func (p clusterCommands) clusterMembersCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "members",
 		Short: "List the members of the cluster",
@@ -149,7 +154,7 @@ func (p *program) clusterMembersCommand() *cobra.Command {
 // leaderTimeout is how long to wait for the new leader.
 const leaderTimeout = 10 * time.Second
 
-func (p *program) transferLeaderCommand() *cobra.Command {
+func (p clusterCommands) transferLeaderCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "transfer-leader [NODE]",
 		Short: "Transfer leadership to a node (id or unique name), or to one that the cluster chooses",
@@ -201,7 +206,7 @@ func readLeader(ctx context.Context, cluster *client.Client) (leader, error) {
 }
 
 // awaitLeader waits until the expected node leads, and prints it. The node that is asked may learn about it late.
-func (p *program) awaitLeader(ctx context.Context, cluster *client.Client, wanted func(leader) bool) error {
+func (p clusterCommands) awaitLeader(ctx context.Context, cluster *client.Client, wanted func(leader) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
 	ticker := time.NewTicker(100 * time.Millisecond)

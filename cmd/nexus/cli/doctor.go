@@ -37,8 +37,13 @@ type unwell struct {
 // Error implements error.
 func (e *unwell) Error() string { return e.what }
 
+// doctorCommands examine a cluster.
+type doctorCommands struct{ *program }
+
+func (p *program) doctor() doctorCommands { return doctorCommands{p} }
+
 // look calls ask until it is content, fails for good, or the time is over. It calls it at least once.
-func (p *program) look(ctx context.Context, wait time.Duration, ask func(*client.Client) (content bool, err error)) error {
+func (p doctorCommands) look(ctx context.Context, wait time.Duration, ask func(*client.Client) (content bool, err error)) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err
@@ -56,7 +61,7 @@ func (p *program) look(ctx context.Context, wait time.Duration, ask func(*client
 	}
 }
 
-func (p *program) clusterStatusCommand() *cobra.Command {
+func (p doctorCommands) clusterStatusCommand() *cobra.Command {
 	var wait time.Duration
 	command := &cobra.Command{
 		Use:   "status",
@@ -69,7 +74,7 @@ func (p *program) clusterStatusCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) clusterStatus(ctx context.Context, wait time.Duration) error {
+func (p doctorCommands) clusterStatus(ctx context.Context, wait time.Duration) error {
 	var answer []byte
 	var status inspect.Status
 	err := p.look(ctx, wait, func(cluster *client.Client) (_ bool, err error) {
@@ -99,7 +104,7 @@ func (p *program) clusterStatus(ctx context.Context, wait time.Duration) error {
 	return nil
 }
 
-func (p *program) doctorCommand() *cobra.Command {
+func (p doctorCommands) doctorCommand() *cobra.Command {
 	var wait time.Duration
 	command := &cobra.Command{
 		Use:   "doctor",
@@ -136,7 +141,7 @@ func (p *program) doctorCommand() *cobra.Command {
 }
 
 // printDiagnosis prints findings, and returns an error unless all are ok.
-func (p *program) printDiagnosis(d health.Diagnosis) error {
+func (p doctorCommands) printDiagnosis(d health.Diagnosis) error {
 	table, count := output.Table{Columns: []string{"result", "check", "node", "why"}}, map[health.Result]int{}
 	for _, f := range d.Findings {
 		count[f.Result]++
@@ -159,7 +164,7 @@ func (p *program) printDiagnosis(d health.Diagnosis) error {
 	return verdict
 }
 
-func (p *program) debugCommand() *cobra.Command {
+func (p doctorCommands) debugCommand() *cobra.Command {
 	var cpuSeconds int
 	command := &cobra.Command{
 		Use:   "debug [FILE]",
@@ -196,7 +201,7 @@ func (p *program) debugCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) saveBundle(bundle *inspect.Bundle, path string) error {
+func (p doctorCommands) saveBundle(bundle *inspect.Bundle, path string) error {
 	if path == "-" {
 		return bundle.Write(p.out)
 	}

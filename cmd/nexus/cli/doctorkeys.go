@@ -22,7 +22,7 @@ type keyHolder struct {
 
 // addSharedKeys adds a failure for each key that two tenants have, as after a restore by an earlier release. One cluster cannot store a
 // key twice, so this compares the lists of the cells, which may run any release.
-func (p *program) addSharedKeys(ctx context.Context, cluster *client.Client, d *health.Diagnosis) {
+func (p doctorCommands) addSharedKeys(ctx context.Context, cluster *client.Client, d *health.Diagnosis) {
 	if !slices.ContainsFunc(d.Findings, func(f health.Finding) bool { return f.Check == "cells" }) {
 		return
 	}
@@ -42,7 +42,7 @@ func (p *program) addSharedKeys(ctx context.Context, cluster *client.Client, d *
 }
 
 // keyHolders returns the tenants of each key by its id. It notes the cells that it could not read.
-func (p *program) keyHolders(ctx context.Context, cluster *client.Client) map[string][]keyHolder {
+func (p doctorCommands) keyHolders(ctx context.Context, cluster *client.Client) map[string][]keyHolder {
 	var list types.CellList
 	if err := cluster.Into(ctx, http.MethodGet, cellsPath, nil, &list); err != nil {
 		p.printer().Note("the cells' keys were not compared: %v", err)

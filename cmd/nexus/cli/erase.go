@@ -16,7 +16,7 @@ import (
 
 const erasurePath = "/cluster/erasure"
 
-func (p *program) clusterEraseCommand() *cobra.Command {
+func (p clusterCommands) clusterEraseCommand() *cobra.Command {
 	var wait time.Duration
 	var status bool
 	command := &cobra.Command{
@@ -27,7 +27,7 @@ func (p *program) clusterEraseCommand() *cobra.Command {
 			var state types.Erasure
 			var err error
 			if status {
-				err = p.look(c.Context(), 0, func(cluster *client.Client) (bool, error) {
+				err = p.doctor().look(c.Context(), 0, func(cluster *client.Client) (bool, error) {
 					return true, cluster.Into(c.Context(), http.MethodGet, erasurePath, nil, &state)
 				})
 			} else {
@@ -45,10 +45,10 @@ func (p *program) clusterEraseCommand() *cobra.Command {
 }
 
 // erase asks for an erasure and waits. It asks again if a node is not at work, as after its restart.
-func (p *program) erase(ctx context.Context, wait time.Duration) (state types.Erasure, err error) {
+func (p clusterCommands) erase(ctx context.Context, wait time.Duration) (state types.Erasure, err error) {
 	var request types.ErasureRequest
 	ask := true
-	err = p.look(ctx, wait, func(cluster *client.Client) (_ bool, err error) {
+	err = p.doctor().look(ctx, wait, func(cluster *client.Client) (_ bool, err error) {
 		if state = (types.Erasure{}); ask {
 			err = cluster.Into(ctx, http.MethodPost, erasurePath, request, &state)
 		} else {
@@ -75,7 +75,7 @@ func (p *program) erase(ctx context.Context, wait time.Duration) (state types.Er
 }
 
 // printErasure prints the nodes, and returns an error unless all are done.
-func (p *program) printErasure(state types.Erasure) error {
+func (p clusterCommands) printErasure(state types.Erasure) error {
 	table := output.Table{Columns: []string{"node", "state", "deadline", "waits_for"}}
 	for _, node := range state.Nodes {
 		word, deadline := "pending", ""

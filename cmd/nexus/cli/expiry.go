@@ -13,7 +13,7 @@ import (
 // clusterExpiryPaused is the note of the commands that pause a cluster's expiry.
 const clusterExpiryPaused = `expiry is paused in the whole cluster: once you have checked the data, "nexus cluster expiry resume" lets it go on`
 
-func (p *program) clusterExpiryCommand() *cobra.Command {
+func (p clusterCommands) clusterExpiryCommand() *cobra.Command {
 	command := &cobra.Command{Use: "expiry", Short: "End the pause of the cluster's expiry rules", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(&cobra.Command{
 		Use: "resume", Short: "Let data expire again after a restore, a recovery or a jump of the time (operator key)", Args: cobra.NoArgs,
@@ -41,7 +41,7 @@ func (p *program) clusterExpiryCommand() *cobra.Command {
 func (s *source) noteRules(p *program) {
 	for _, d := range s.databases {
 		if meta, err := s.machine.Meta(s.tenant, d.Number); err == nil && meta.Expiry.Rules > 0 {
-			p.notePausedExpiry(d.Name)
+			p.cluster().notePausedExpiry(d.Name)
 		}
 		if _, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: d.Number}); err == nil && graph.HasRoles(state) {
 			p.printer().Note(pausedRolesNote, d.Name)
@@ -49,6 +49,6 @@ func (s *source) noteRules(p *program) {
 	}
 }
 
-func (p *program) notePausedExpiry(database string) {
+func (p clusterCommands) notePausedExpiry(database string) {
 	p.printer().Note("expiry is paused in database %s, until its tenant runs CALL db.expiry.resume() there", database)
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-func (p *program) exportCommand() *cobra.Command {
+func (p dataCommands) exportCommand() *cobra.Command {
 	var database, format, only string
 	var overwrite bool
 	command := &cobra.Command{
@@ -67,7 +67,7 @@ func (p *program) exportCommand() *cobra.Command {
 }
 
 // noteOtherDatabases names the databases that the export of one leaves out, so that nobody takes it for all of a tenant's data.
-func (p *program) noteOtherDatabases(ctx context.Context, cluster *client.Client, exported string) {
+func (p dataCommands) noteOtherDatabases(ctx context.Context, cluster *client.Client, exported string) {
 	databases, err := cluster.API().Databases(ctx)
 	var others []string
 	for _, d := range databases {
@@ -112,7 +112,7 @@ func checkExportTarget(path string, overwrite bool) error {
 }
 
 // saveExport writes to standard output, or to a file that gets its name once it is whole.
-func (p *program) saveExport(path string, overwrite bool, body io.Reader) error {
+func (p dataCommands) saveExport(path string, overwrite bool, body io.Reader) error {
 	if path == "-" {
 		return p.copyExport(p.out, body)
 	}
@@ -141,7 +141,7 @@ func (p *program) saveExport(path string, overwrite bool, body io.Reader) error 
 }
 
 // copyExport shows on a terminal how much has arrived; the whole size is not known.
-func (p *program) copyExport(out io.Writer, body io.Reader) error {
+func (p dataCommands) copyExport(out io.Writer, body io.Reader) error {
 	shown := isTerminal(p.notes) && !isTerminal(out)
 	for mebibytes := 1; ; mebibytes++ {
 		switch _, err := io.CopyN(out, body, 1<<20); {

@@ -43,7 +43,12 @@ type hubOptions struct {
 	stopWithInput                    bool
 }
 
-func (p *program) hubCommand() *cobra.Command {
+// hubCommands run and check a HiveHub.
+type hubCommands struct{ *program }
+
+func (p *program) hubs() hubCommands { return hubCommands{p} }
+
+func (p hubCommands) hubCommand() *cobra.Command {
 	var o hubOptions
 	command := &cobra.Command{
 		Use:   "hub --data DIR",
@@ -75,7 +80,7 @@ func (p *program) hubCommand() *cobra.Command {
 }
 
 // hub runs a development hub until the context ends.
-func (p *program) hub(ctx context.Context, o hubOptions) (err error) {
+func (p hubCommands) hub(ctx context.Context, o hubOptions) (err error) {
 	if o.dir == "" {
 		return usage("--data is required")
 	}
@@ -142,7 +147,7 @@ func (o hubOptions) checkContract() error {
 }
 
 // hubGateway reads the files of the gateway, if there is one.
-func (p *program) hubGateway(o hubOptions) (gateway devhub.Gateway, err error) {
+func (p hubCommands) hubGateway(o hubOptions) (gateway devhub.Gateway, err error) {
 	if gateway.Nodes = o.gateway; len(o.gateway) == 0 {
 		return gateway, nil
 	}
@@ -164,7 +169,7 @@ func (p *program) hubGateway(o hubOptions) (gateway devhub.Gateway, err error) {
 }
 
 // describeHub prints the hub's routes and the file with its key.
-func (p *program) describeHub(address string, routes []string, o hubOptions) error {
+func (p hubCommands) describeHub(address string, routes []string, o hubOptions) error {
 	if host, _, err := net.SplitHostPort(address); err == nil && !net.ParseIP(host).IsLoopback() {
 		p.printer().Note("warning: this development hub can be reached from other machines at %s, without TLS", address)
 	}

@@ -26,7 +26,7 @@ const environmentServiceKey = "HIVEHUB_CLOUD_SERVICE_API_KEY"
 // hubCheckOptions are the argument and flags of "nexus hub check".
 type hubCheckOptions struct{ url, userID, serviceKeyFile string }
 
-func (p *program) hubCheckCommand() *cobra.Command {
+func (p hubCommands) hubCheckCommand() *cobra.Command {
 	var o hubCheckOptions
 	command := &cobra.Command{
 		Use:   "check URL --user-id ID",
@@ -43,7 +43,7 @@ func (p *program) hubCheckCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) checkHub(ctx context.Context, o hubCheckOptions) error {
+func (p hubCommands) checkHub(ctx context.Context, o hubCheckOptions) error {
 	serviceKey, options, err := o.read()
 	if err != nil {
 		return usage("%s", err)
@@ -79,7 +79,7 @@ func (o hubCheckOptions) read() (serviceKey tenancy.Secret, options inspect.HubO
 	return serviceKey, options, err
 }
 
-func (p *program) printHubCheck(report inspect.HubReport) error {
+func (p hubCommands) printHubCheck(report inspect.HubReport) error {
 	text, err := json.Marshal(report)
 	if err != nil {
 		return err

@@ -47,8 +47,8 @@ type importRun struct {
 	whenWritten func() // called after the last step, while the import can still be resumed
 }
 
-func (p *program) importCommand() *cobra.Command {
-	r := &importRun{program: p, options: sources.Given{}, bar: p.progress("importing")}
+func (p dataCommands) importCommand() *cobra.Command {
+	r := &importRun{program: p.program, options: sources.Given{}, bar: p.progress("importing")}
 	command := &cobra.Command{
 		Use:   "import FILE...",
 		Short: "Import CSV, JSON, GraphML, Cypher scripts, Parquet or xlsx into a database",

@@ -14,7 +14,12 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
-func (p *program) inviteCommand() *cobra.Command {
+// setupCommands make and change the files with which nodes start.
+type setupCommands struct{ *program }
+
+func (p *program) setup() setupCommands { return setupCommands{p} }
+
+func (p setupCommands) inviteCommand() *cobra.Command {
 	var dir string
 	var valid time.Duration
 	command := &cobra.Command{
@@ -35,7 +40,7 @@ func (p *program) inviteCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpec, valid time.Duration) error {
+func (p setupCommands) invite(ctx context.Context, dir string, node provision.NodeSpec, valid time.Duration) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err
@@ -77,7 +82,7 @@ func (p *program) invite(ctx context.Context, dir string, node provision.NodeSpe
 }
 
 // invitationSettings fetches the settings that must be equal on all nodes.
-func (p *program) invitationSettings(ctx context.Context, cluster *client.Client, dir string) (provision.Shared, error) {
+func (p setupCommands) invitationSettings(ctx context.Context, cluster *client.Client, dir string) (provision.Shared, error) {
 	answer, err := cluster.API().Cluster().InvitationSettings(ctx)
 	if err != nil {
 		return provision.Shared{}, err
@@ -93,7 +98,7 @@ func (p *program) invitationSettings(ctx context.Context, cluster *client.Client
 	return provision.OpenShared(dir, sealed)
 }
 
-func (p *program) joinCommand() *cobra.Command {
+func (p setupCommands) joinCommand() *cobra.Command {
 	var dir, tokenFile string
 	command := &cobra.Command{
 		Use: "join --data DIR", Short: "Fetch the files of a new node with the token of \"cluster invite\"", Args: cobra.NoArgs,
@@ -117,7 +122,7 @@ func (p *program) joinCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) readToken(ctx context.Context, file string) (provision.Token, error) {
+func (p setupCommands) readToken(ctx context.Context, file string) (provision.Token, error) {
 	if file != "" {
 		return provision.ReadToken(file)
 	}

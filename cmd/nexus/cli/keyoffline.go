@@ -25,7 +25,7 @@ func newSecretFor(record *tenancy.KeyRecord) (string, error) {
 const offlineKeyWait = 20 * time.Second
 
 // createOfflineKey leaves the record of a new operator key in a node's folder. The key itself is only printed.
-func (p *program) createOfflineKey(ctx context.Context, dir, name string) error {
+func (p setupCommands) createOfflineKey(ctx context.Context, dir, name string) error {
 	if id, err := provision.ReadNodeID(dir); err != nil || id == "" {
 		return cmp.Or(err, usage("--offline needs --data, the data directory of a node on this machine"))
 	}

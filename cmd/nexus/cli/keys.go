@@ -19,7 +19,12 @@ import (
 // keyColumns are the columns of a key in tables.
 var keyColumns = []string{"key_id", "name", "role", "tenant_id", "allowed_functions", "created_at", "expires_at", "revoked_at", "databases", "scope", "parent_key_id", "hub_key_id", "data_role", "attributes"}
 
-func (p *program) keyCommand() *cobra.Command {
+// keyCommands manage API keys, and explain OAuth tokens.
+type keyCommands struct{ *program }
+
+func (p *program) keys() keyCommands { return keyCommands{p} }
+
+func (p keyCommands) keyCommand() *cobra.Command {
 	command := &cobra.Command{Use: "key", Short: "Create, list, rotate and revoke API keys (operator key), or derive narrower ones", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(
 		p.keyListCommand(),
@@ -31,7 +36,7 @@ func (p *program) keyCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) keyListCommand() *cobra.Command {
+func (p keyCommands) keyListCommand() *cobra.Command {
 	var derived bool
 	var tenant string
 	command := &cobra.Command{
@@ -94,7 +99,7 @@ func (r *keyRights) fields() (allow, databases []string, scope *string) {
 // newKeyColumns are the columns of a new key, whose text is shown only once.
 var newKeyColumns = []string{"key_id", "name", "role", "tenant_id", "key"}
 
-func (p *program) keyCreateCommand() *cobra.Command {
+func (p keyCommands) keyCreateCommand() *cobra.Command {
 	var name, tenant, expires, dir string
 	var operator, offline, hub bool
 	var permissions []string
@@ -113,7 +118,7 @@ func (p *program) keyCreateCommand() *cobra.Command {
 			case hub && (operator || c.Flags().Changed("allow")):
 				return usage("--hub goes with --tenant, and has --permissions in place of --allow")
 			case offline:
-				return p.createOfflineKey(c.Context(), dir, name)
+				return p.setup().createOfflineKey(c.Context(), dir, name)
 			case operator == (tenant != ""):
 				return usage("either --tenant TENANT or --operator is required")
 			case operator:
@@ -146,7 +151,7 @@ func (p *program) keyCreateCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) keyDeriveCommand() *cobra.Command {
+func (p keyCommands) keyDeriveCommand() *cobra.Command {
 	var name string
 	var lifetime time.Duration
 	var rights keyRights
@@ -173,7 +178,7 @@ func (p *program) keyDeriveCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) keyRevokeCommand() *cobra.Command {
+func (p keyCommands) keyRevokeCommand() *cobra.Command {
 	var force, derived bool
 	command := &cobra.Command{
 		Use: "revoke KEY_ID", Short: "Revoke a key", Args: cobra.ExactArgs(1),
@@ -191,7 +196,7 @@ func (p *program) keyRevokeCommand() *cobra.Command {
 }
 
 // revokeKey also asks each cell for a key that the directory lacks, as an operator's key that is newer than a restored home.
-func (p *program) revokeKey(ctx context.Context, path string) error {
+func (p keyCommands) revokeKey(ctx context.Context, path string) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err
@@ -211,7 +216,7 @@ func (p *program) revokeKey(ctx context.Context, path string) error {
 	return p.printEncodedRow(answer, withCell(answer, keyColumns))
 }
 
-func (p *program) keyRotateCommand() *cobra.Command {
+func (p keyCommands) keyRotateCommand() *cobra.Command {
 	var grace int64
 	command := &cobra.Command{
 		Use: "rotate KEY_ID", Short: "Replace a key by a new one; the old key can stay valid for a grace period", Args: cobra.ExactArgs(1),

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
-func (p *program) clusterLimitsCommand() *cobra.Command {
+func (p clusterCommands) clusterLimitsCommand() *cobra.Command {
 	const flag = "max-database-bytes"
 	var size string
 	command := &cobra.Command{
@@ -38,7 +38,7 @@ func (p *program) clusterLimitsCommand() *cobra.Command {
 }
 
 // printLimits sends a request and prints the limits in the response. A table says "none" where JSON has null.
-func (p *program) printLimits(ctx context.Context, method string, body any) error {
+func (p clusterCommands) printLimits(ctx context.Context, method string, body any) error {
 	answer, err := p.fetch(ctx, method, "/cluster/limits", body)
 	if err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 // drainPollInterval is how often the progress of a drain is checked.
 const drainPollInterval = 300 * time.Millisecond
 
-func (p *program) drainCommand() *cobra.Command {
+func (p clusterCommands) drainCommand() *cobra.Command {
 	var wait, undo bool
 	command := &cobra.Command{
 		Use:   "drain NODE",
@@ -36,7 +36,7 @@ func (p *program) drainCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) drain(ctx context.Context, node string, wait, undo bool) error {
+func (p clusterCommands) drain(ctx context.Context, node string, wait, undo bool) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func (p *program) drain(ctx context.Context, node string, wait, undo bool) error
 }
 
 // otherNodes returns a client that also tries the cluster's other nodes, since the drained node stops at the end.
-func (p *program) otherNodes(ctx context.Context, cluster *client.Client, leaving string) (*client.Client, error) {
+func (p clusterCommands) otherNodes(ctx context.Context, cluster *client.Client, leaving string) (*client.Client, error) {
 	status, err := cluster.API().Cluster().Status(ctx)
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func (p *program) otherNodes(ctx context.Context, cluster *client.Client, leavin
 
 // awaitDrain waits until the node has left, and prints each change of what it waits for. A temporary failure does not
 // end the wait, because the drain continues by itself.
-func (p *program) awaitDrain(ctx context.Context, cluster *client.Client, now types.Drain) (types.Drain, error) {
+func (p clusterCommands) awaitDrain(ctx context.Context, cluster *client.Client, now types.Drain) (types.Drain, error) {
 	ticker := time.NewTicker(drainPollInterval)
 	defer ticker.Stop()
 	for shown := ""; now.State == "draining"; {
@@ -109,7 +109,7 @@ func (p *program) awaitDrain(ctx context.Context, cluster *client.Client, now ty
 }
 
 // printDrain prints the progress of a drain and what remains of the cluster.
-func (p *program) printDrain(d types.Drain) error {
+func (p clusterCommands) printDrain(d types.Drain) error {
 	printer := p.printer()
 	title := d.Name
 	if title == "" {
@@ -127,7 +127,7 @@ func (p *program) printDrain(d types.Drain) error {
 	return p.printValue(map[string]any{"members": []types.Drain{d}}, "members", columns)
 }
 
-func (p *program) removeCommand() *cobra.Command {
+func (p clusterCommands) removeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "remove NODE",
 		Short: "Remove a dead node (id or unique name) from the cluster permanently",

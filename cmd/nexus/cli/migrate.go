@@ -29,7 +29,7 @@ type migrateOptions struct {
 	dryRun       bool
 }
 
-func (p *program) migrateCommand() *cobra.Command {
+func (p backupCommands) migrateCommand() *cobra.Command {
 	var o migrateOptions
 	command := &cobra.Command{
 		Use:   "migrate --from DIR --tenant TENANT",
@@ -58,7 +58,7 @@ type migratedDatabase struct {
 	State string `json:"state"`
 }
 
-func (p *program) migrate(ctx context.Context, o migrateOptions) (err error) {
+func (p backupCommands) migrate(ctx context.Context, o migrateOptions) (err error) {
 	if o.from == "" || o.tenant == "" {
 		return usage("--from and --tenant are required: see nexus migrate --help")
 	}
@@ -93,9 +93,9 @@ func (p *program) migrate(ctx context.Context, o migrateOptions) (err error) {
 	}
 	from := sourceOf(image.StateMachine, tenant)
 	from.pausesRoles = true
-	list, err := from.migrate(ctx, p, cluster, target, o.dryRun)
+	list, err := from.migrate(ctx, p.program, cluster, target, o.dryRun)
 	if err == nil && !o.dryRun {
-		from.noteRules(p)
+		from.noteRules(p.program)
 	}
 	return errors.Join(err, p.printMigrated(list, o.dryRun))
 }
@@ -119,7 +119,7 @@ func standaloneTenant(dir string, registry *fsm.Registry) (tenancy.ID, error) {
 	return tenancy.ID{}, fmt.Errorf("%s has no tenant %q", dir, node.StandaloneTenant)
 }
 
-func (p *program) printMigrated(list []migratedDatabase, dryRun bool) error {
+func (p backupCommands) printMigrated(list []migratedDatabase, dryRun bool) error {
 	if len(list) == 0 {
 		return nil
 	}

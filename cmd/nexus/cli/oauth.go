@@ -18,7 +18,7 @@ import (
 // maxTokenInput is far more than the longest token.
 const maxTokenInput = 1 << 20
 
-func (p *program) oauthCommand() *cobra.Command {
+func (p keyCommands) oauthCommand() *cobra.Command {
 	command := &cobra.Command{Use: "oauth", Short: "Set up OAuth for agents and other clients", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(
 		oauthSubcommand("metadata", "Print the JSON document that clients must find at oauth.metadata_url",
@@ -47,7 +47,7 @@ func oauthSubcommand(name, short string, run func(*cobra.Command, api.OAuthSetti
 	return command
 }
 
-func (p *program) explainToken(c *cobra.Command, s api.OAuthSettings) error {
+func (p keyCommands) explainToken(c *cobra.Command, s api.OAuthSettings) error {
 	input, err := io.ReadAll(io.LimitReader(p.in, maxTokenInput))
 	if err != nil {
 		return fmt.Errorf("read the token: %w", err)

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
-func (p *program) planCommand() *cobra.Command {
+func (p tenantCommands) planCommand() *cobra.Command {
 	command := &cobra.Command{Use: "plan", Short: "Create, list, change and remove plans (operator key)", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(
 		&cobra.Command{
@@ -38,7 +38,7 @@ func (p *program) planCommand() *cobra.Command {
 
 func planPath(name string) string { return "/admin/plans/" + url.PathEscape(name) }
 
-func (p *program) planCreateCommand() *cobra.Command {
+func (p tenantCommands) planCreateCommand() *cobra.Command {
 	var request types.PlanRequest
 	command := &cobra.Command{
 		Use: "create NAME", Short: "Create a plan", Args: cobra.ExactArgs(1),
@@ -53,7 +53,7 @@ func (p *program) planCreateCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) planSetCommand() *cobra.Command {
+func (p tenantCommands) planSetCommand() *cobra.Command {
 	var change types.PlanChange
 	command := &cobra.Command{
 		Use: "set PLAN", Short: "Change limits of a plan, for all its tenants", Args: cobra.ExactArgs(1),
@@ -76,7 +76,7 @@ func addLimitFlags(command *cobra.Command, limits *types.Limits) {
 	}
 }
 
-func (p *program) printPlan(ctx context.Context, method, path string, body any) error {
+func (p tenantCommands) printPlan(ctx context.Context, method, path string, body any) error {
 	answer, err := p.fetch(ctx, method, path, body)
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ func (p *program) printPlan(ctx context.Context, method, path string, body any) 
 	})
 }
 
-func (p *program) listPlans(ctx context.Context) error {
+func (p tenantCommands) listPlans(ctx context.Context) error {
 	answer, err := p.fetch(ctx, http.MethodGet, "/admin/plans", nil)
 	if err != nil {
 		return err

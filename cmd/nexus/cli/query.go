@@ -25,7 +25,12 @@ type queryRequest struct {
 	computed   []string // the parameters whose values come from the cluster
 }
 
-func (p *program) queryCommand() *cobra.Command {
+// dataCommands read and write the data of one tenant.
+type dataCommands struct{ *program }
+
+func (p *program) data() dataCommands { return dataCommands{p} }
+
+func (p dataCommands) queryCommand() *cobra.Command {
 	var q queryRequest
 	var parameters []string
 	command := &cobra.Command{
@@ -62,7 +67,7 @@ func (p *program) queryCommand() *cobra.Command {
 // maxQueryBytes is the maximum size of a query from standard input; the server's limit is lower.
 const maxQueryBytes = 4 << 20
 
-func (p *program) queryText(argument string) (string, error) {
+func (p dataCommands) queryText(argument string) (string, error) {
 	text := argument
 	if argument == "-" {
 		read, err := readText(p.in, "standard input", maxQueryBytes)
@@ -117,7 +122,7 @@ func parseParameters(list []string) (map[string]json.RawMessage, error) {
 }
 
 // runQuery runs a query and prints its result. With a table or CSV, notes show the changes.
-func (p *program) runQuery(ctx context.Context, cluster *client.Client, path string, q queryRequest) error {
+func (p dataCommands) runQuery(ctx context.Context, cluster *client.Client, path string, q queryRequest) error {
 	answer, err := postQuery(ctx, cluster, path, q)
 	if err != nil {
 		return err

@@ -28,7 +28,7 @@ type recoverOptions struct {
 	dryRun bool
 }
 
-func (p *program) recoverCommand() *cobra.Command {
+func (p setupCommands) recoverCommand() *cobra.Command {
 	var o recoverOptions
 	command := &cobra.Command{
 		Use:   "recover --data DIR ...",
@@ -46,7 +46,7 @@ func (p *program) recoverCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err error) {
+func (p setupCommands) recoverCluster(ctx context.Context, o recoverOptions) (err error) {
 	if len(o.dirs) == 0 {
 		return usage("--data is required: the data directory of a stopped survivor")
 	}
@@ -90,7 +90,7 @@ func (p *program) recoverCluster(ctx context.Context, o recoverOptions) (err err
 	return nil
 }
 
-func (p *program) printSurvivors(survivors []*restore.Survivor, best *restore.Survivor) error {
+func (p setupCommands) printSurvivors(survivors []*restore.Survivor, best *restore.Survivor) error {
 	var rows []map[string]any
 	for _, s := range survivors {
 		rows = append(rows, map[string]any{"data": s.Dir, "node_id": s.NodeID, "last_index": s.Log.EndIndex, "term": s.Log.EndTerm,

@@ -22,7 +22,7 @@ type renewOptions struct {
 	authority, offline bool
 }
 
-func (p *program) renewCommand() *cobra.Command {
+func (p setupCommands) renewCommand() *cobra.Command {
 	var o renewOptions
 	command := &cobra.Command{
 		Use: "renew --data DIR", Short: "Renew the certificates of the nodes, and of the authority, while they serve", Args: cobra.NoArgs,
@@ -36,7 +36,7 @@ func (p *program) renewCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) renew(ctx context.Context, o renewOptions) error {
+func (p setupCommands) renew(ctx context.Context, o renewOptions) error {
 	if o.dir == "" || o.life <= 0 {
 		return usage("--data is required, the directory of \"cluster init\", and --valid must be positive")
 	}
@@ -67,7 +67,7 @@ func (p *program) renew(ctx context.Context, o renewOptions) error {
 	return nil
 }
 
-func (p *program) renewMembers(ctx context.Context, authority *peer.Authority, life time.Duration) error {
+func (p setupCommands) renewMembers(ctx context.Context, authority *peer.Authority, life time.Duration) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err

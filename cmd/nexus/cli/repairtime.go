@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
 
-func (p *program) repairTimeCommand() *cobra.Command {
+func (p clusterCommands) repairTimeCommand() *cobra.Command {
 	var confirmed bool
 	command := &cobra.Command{
 		Use: "repair-time --yes", Short: "Set the cluster's time to what the nodes' clocks show (operator key)", Args: cobra.NoArgs,

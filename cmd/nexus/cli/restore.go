@@ -45,7 +45,7 @@ func (o *sourceOptions) addFlags(command *cobra.Command) {
 }
 
 // withImage reads and checks a source, for the time of use.
-func (p *program) withImage(ctx context.Context, o *sourceOptions, use func(*restore.Image) error) (err error) {
+func (p backupCommands) withImage(ctx context.Context, o *sourceOptions, use func(*restore.Image) error) (err error) {
 	progress := p.progress("records")
 	source := restore.Source{Path: o.path, Input: p.in, Archive: o.archive, ClusterID: o.clusterID, SkipEntries: indexesOf(o.skip), Progress: progress.update}
 	if source.Vault, err = openVault(o.secretFile, nil, o.s3); err != nil {
@@ -95,7 +95,7 @@ func lossOf(image *restore.Image) string {
 
 func ageSeconds(image *restore.Image) int64 { return int64(math.Ceil(image.Age.Seconds())) }
 
-func (p *program) backupRestoreCommand() *cobra.Command {
+func (p backupCommands) backupRestoreCommand() *cobra.Command {
 	var (
 		o          sourceOptions
 		one        tenantOptions
@@ -132,7 +132,7 @@ func (p *program) backupRestoreCommand() *cobra.Command {
 }
 
 // restoreCluster creates a cluster or, without nodes, a standalone node.
-func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir string, texts []string) error {
+func (p backupCommands) restoreCluster(ctx context.Context, o *sourceOptions, dir string, texts []string) error {
 	nodes, err := parseNodes(texts)
 	if err != nil {
 		return err
@@ -168,7 +168,7 @@ func (p *program) restoreCluster(ctx context.Context, o *sourceOptions, dir stri
 		}
 		defer p.printer().Note("%s\nthe backup's keys work, and so does %s\nnext: copy each directory to its node and start it; clients need %s",
 			state+changesSince(before, image), filepath.Join(dir, provision.FileOperatorKey), filepath.Join(dir, provision.FileAuthority))
-		return p.printNodes(made)
+		return p.setup().printNodes(made)
 	})
 }
 

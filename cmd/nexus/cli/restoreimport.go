@@ -77,7 +77,7 @@ const intentHelp = "An import is one of three things. Without a flag, or with --
 	"it is the tenant itself. With --replace or --into it gives only the data to a tenant that exists. Nothing of it is visible until it\n" +
 	"is complete; to resume it, repeat the command."
 
-func (p *program) tenantImportCommand() *cobra.Command {
+func (p backupCommands) tenantImportCommand() *cobra.Command {
 	var o sourceOptions
 	var one tenantOptions
 	command := &cobra.Command{
@@ -109,7 +109,7 @@ type tenantImport struct {
 	leftHubKeys bool
 }
 
-func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenantOptions) error {
+func (p backupCommands) importTenant(ctx context.Context, from *sourceOptions, o tenantOptions) error {
 	if err := o.check(); err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (p *program) importTenant(ctx context.Context, from *sourceOptions, o tenan
 	if err != nil {
 		return err
 	}
-	t := tenantImport{program: p, secrets: map[string]string{}}
+	t := tenantImport{program: p.program, secrets: map[string]string{}}
 	t.request = restores.TenantImport{
 		Replace: o.replace, FromOtherTenant: o.fromOtherTenant, Name: o.name, ReuseName: o.reuseName, NewKeys: o.newKeys, Keep: time.Duration(o.swap.keep),
 	}

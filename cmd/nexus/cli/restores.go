@@ -55,7 +55,7 @@ func (r *retention) String() string {
 func (*retention) Type() string { return "duration" }
 
 // swapIn makes a restore the tenant's live databases, and returns the restore that holds the replaced ones.
-func (p *program) swapIn(ctx context.Context, cluster *client.Client, tenant string, id uint32, o swapOptions) (replaced types.Restore, err error) {
+func (p backupCommands) swapIn(ctx context.Context, cluster *client.Client, tenant string, id uint32, o swapOptions) (replaced types.Restore, err error) {
 	request := types.SwapRequest{KeepSeconds: int64(time.Duration(o.keep) / time.Second), IgnoreLimits: o.ignoreLimits}
 	err = untilKnown(ctx, func() error {
 		return cluster.Into(ctx, http.MethodPost, fmt.Sprintf("%s/%d/swap?exact_keep=true", restoresPath(tenant), id), request, &replaced)
@@ -85,7 +85,7 @@ func undoHint(tenant string, replaced types.Restore) string {
 	return fmt.Sprintf(`what was replaced is kept until %s: "nexus tenant restores undo %s %d" brings it back`, *replaced.ExpiresAt, tenant, replaced.ID)
 }
 
-func (p *program) tenantRestoresCommand() *cobra.Command {
+func (p backupCommands) tenantRestoresCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use: "restores", Short: "List, bring back and discard what restores with --replace have replaced", Args: cobra.NoArgs, RunE: needsSubcommand,
 	}
@@ -107,7 +107,7 @@ func (p *program) tenantRestoresCommand() *cobra.Command {
 }
 
 // restoresOf returns the id and the restores of the tenant that an argument names.
-func (p *program) restoresOf(ctx context.Context, argument string) (cluster *client.Client, tenant string, list []types.Restore, err error) {
+func (p backupCommands) restoresOf(ctx context.Context, argument string) (cluster *client.Client, tenant string, list []types.Restore, err error) {
 	if cluster, err = p.client(); err != nil {
 		return nil, "", nil, err
 	}
@@ -128,7 +128,7 @@ type restoreRow struct {
 	Bytes         uint64 `json:"bytes"`
 }
 
-func (p *program) printRestores(list []types.Restore) error {
+func (p backupCommands) printRestores(list []types.Restore) error {
 	rows := make([]restoreRow, len(list))
 	for i, one := range list {
 		row, names := restoreRow{Restore: one}, make([]string, len(one.Databases))
@@ -150,7 +150,7 @@ func parseRestoreID(text string) (uint32, error) {
 	return uint32(id), nil
 }
 
-func (p *program) restoresUndoCommand() *cobra.Command {
+func (p backupCommands) restoresUndoCommand() *cobra.Command {
 	var o swapOptions
 	command := &cobra.Command{
 		Use: "undo TENANT [ID]", Short: "Bring replaced data back (default: that of the most recent restore); what is live now is kept in turn", Args: cobra.RangeArgs(1, 2),
@@ -169,7 +169,7 @@ func (p *program) restoresUndoCommand() *cobra.Command {
 }
 
 // undoRestore swaps in the replaced data with an id, or for 0 the most recent of a restore.
-func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o swapOptions) error {
+func (p backupCommands) undoRestore(ctx context.Context, argument string, id uint32, o swapOptions) error {
 	cluster, tenant, list, err := p.restoresOf(ctx, argument)
 	if err != nil {
 		return err
@@ -190,7 +190,7 @@ func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o
 	}
 	for _, d := range chosen.Databases {
 		if d.ExpiryRules > 0 {
-			p.notePausedExpiry(d.Name)
+			p.cluster().notePausedExpiry(d.Name)
 		}
 		if d.HasRoles {
 			p.printer().Note(pausedRolesNote, d.Name)
@@ -200,7 +200,7 @@ func (p *program) undoRestore(ctx context.Context, argument string, id uint32, o
 	return p.printRestores([]types.Restore{replaced})
 }
 
-func (p *program) restoresDiscardCommand() *cobra.Command {
+func (p backupCommands) restoresDiscardCommand() *cobra.Command {
 	var confirmed bool
 	command := &cobra.Command{
 		Use: "discard TENANT ID --yes", Short: "Delete replaced or prepared data before it expires", Args: cobra.ExactArgs(2),

@@ -123,11 +123,11 @@ func (p *program) root() *cobra.Command {
 	flags.StringVar(&p.keyFile, "key-file", "", "file with the API key (default: the key in $"+environmentKey+", or the file in $"+environmentKeyFile+")")
 	flags.StringVar(&p.caFile, "ca-file", "", "CA certificate of the nodes' HTTP certificates (default: $"+environmentCA+" or the system's)")
 	flags.StringVar(&p.cell, "cell", "", "cell in which an operator's command runs, or a new tenant is created (default: that of the tenant, else of the node)")
-	root.AddCommand(p.serveCommand(), p.devCommand(), p.queryCommand(), p.shellCommand(), p.mcpCommand(), p.clusterCommand(), p.upgradeCommand(),
-		p.tenantCommand(), p.planCommand(), p.keyCommand(), p.oauthCommand(), p.benchCommand(), p.migrateCommand(), p.auditCommand(), p.hubCommand(), p.versionCommand())
-	root.AddCommand(p.importCommand(), p.exportCommand(), p.changesCommand())
-	root.AddCommand(p.doctorCommand(), p.debugCommand())
-	root.AddCommand(p.backupCommand(), p.cellCommand())
+	root.AddCommand(p.serveCommand(), p.devCommand(), p.data().queryCommand(), p.data().shellCommand(), p.mcpCommand(), p.cluster().clusterCommand(), p.cluster().upgradeCommand(),
+		p.tenants().tenantCommand(), p.tenants().planCommand(), p.keys().keyCommand(), p.keys().oauthCommand(), p.benchCommand(), p.backups().migrateCommand(), p.audit().auditCommand(), p.hubs().hubCommand(), p.versionCommand())
+	root.AddCommand(p.data().importCommand(), p.data().exportCommand(), p.data().changesCommand())
+	root.AddCommand(p.doctor().doctorCommand(), p.doctor().debugCommand())
+	root.AddCommand(p.backups().backupCommand(), p.cells().cellCommand())
 	root.AddCommand(p.consoleCommand())
 	superviseAll(root.Commands())
 	root.SetIn(p.in)

@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 )
 
-func (p *program) secretsCommand() *cobra.Command {
+func (p setupCommands) secretsCommand() *cobra.Command {
 	var dir string
 	var life time.Duration
 	command := &cobra.Command{
@@ -45,7 +45,7 @@ func (p *program) secretsCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) makeSecrets(dir string) error {
+func (p setupCommands) makeSecrets(dir string) error {
 	made, err := provision.MakeSecrets(dir)
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (p *program) makeSecrets(dir string) error {
 	return p.printRow(row, []string{"cluster_id", "created", "operator_key_file"})
 }
 
-func (p *program) seedCommand() *cobra.Command {
+func (p setupCommands) seedCommand() *cobra.Command {
 	var o sourceOptions
 	var file string
 	command := &cobra.Command{
@@ -94,13 +94,13 @@ func (p *program) seedCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) seed(ctx context.Context, o *sourceOptions, dataDir string, first node.FirstNode) error {
+func (p setupCommands) seed(ctx context.Context, o *sourceOptions, dataDir string, first node.FirstNode) error {
 	work, err := restore.WorkDir(dataDir)
 	if err != nil {
 		return err
 	}
 	o.work = cmp.Or(o.work, work)
-	err = p.withImage(ctx, o, func(image *restore.Image) error {
+	err = p.backups().withImage(ctx, o, func(image *restore.Image) error {
 		index, source := image.Applied(), image.ClusterID()
 		if err := image.SeedFirst(dataDir, work, first.ClusterID, first.Contact, *first.Operator); err != nil {
 			return err

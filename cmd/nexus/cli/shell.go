@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/shell"
 )
 
-func (p *program) shellCommand() *cobra.Command {
+func (p dataCommands) shellCommand() *cobra.Command {
 	s := &shell.Session{Report: p.printError, Notes: p.notes}
 	var flagged string // the database of the flag, which :use does not change
 	s.Run = func(ctx context.Context, path string, q shell.Query) error {
@@ -58,7 +58,7 @@ func (p *program) shellCommand() *cobra.Command {
 }
 
 // runScriptFile runs the script that the session names, which may read the files in its folder.
-func (p *program) runScriptFile(ctx context.Context, s *shell.Session) error {
+func (p dataCommands) runScriptFile(ctx context.Context, s *shell.Session) error {
 	file, err := os.Open(s.Name)
 	if err != nil {
 		return err
@@ -70,7 +70,7 @@ func (p *program) runScriptFile(ctx context.Context, s *shell.Session) error {
 }
 
 // runScript runs a script. Its error tells whether anything of it has stayed.
-func (p *program) runScript(ctx context.Context, s *shell.Session, in io.Reader) error {
+func (p dataCommands) runScript(ctx context.Context, s *shell.Session, in io.Reader) error {
 	outcome, err := s.Batch(ctx, in)
 	if err == nil && outcome.Failed > 0 {
 		err = fmt.Errorf("%d of %d queries failed", outcome.Failed, outcome.Ran)

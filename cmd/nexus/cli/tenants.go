@@ -11,13 +11,18 @@ import (
 // tenantColumns are the columns of a tenant in tables.
 var tenantColumns = []string{"id", "name", "status", "plan", "user_id", "created_at"}
 
-func (p *program) tenantCommand() *cobra.Command {
+// tenantCommands manage tenants and their plans.
+type tenantCommands struct{ *program }
+
+func (p *program) tenants() tenantCommands { return tenantCommands{p} }
+
+func (p tenantCommands) tenantCommand() *cobra.Command {
 	command := &cobra.Command{Use: "tenant", Short: "Create, list, change and delete tenants (operator key)", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(
 		&cobra.Command{
 			Use: "ls", Short: "List all tenants", Args: cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
-				return tenantJobs{p}.listTenants(c.Context())
+				return tenantJobs{p.program}.listTenants(c.Context())
 			},
 		},
 		p.tenantCreateCommand(),
@@ -25,20 +30,20 @@ func (p *program) tenantCommand() *cobra.Command {
 		p.tenantAction("suspend TENANT", "Reject all requests of a tenant until it is resumed", http.MethodPost, "/suspend"),
 		p.tenantAction("resume TENANT", "Reactivate a suspended tenant", http.MethodPost, "/resume"),
 		p.tenantSetCommand(),
-		p.tenantMoveCommand(),
+		p.cells().tenantMoveCommand(),
 		p.tenantUsageCommand(),
 		p.tenantTopCommand(),
-		tenantJobs{p}.eachCommand(),
-		tenantJobs{p}.migrationsCommand(),
+		tenantJobs{p.program}.eachCommand(),
+		tenantJobs{p.program}.migrationsCommand(),
 		p.tenantDeleteCommand(),
-		p.tenantExportCommand(),
-		p.tenantImportCommand(),
-		p.tenantRestoresCommand(),
+		p.backups().tenantExportCommand(),
+		p.backups().tenantImportCommand(),
+		p.backups().tenantRestoresCommand(),
 	)
 	return command
 }
 
-func (p *program) tenantCreateCommand() *cobra.Command {
+func (p tenantCommands) tenantCreateCommand() *cobra.Command {
 	var plan, user, cypher, isolation string
 	var reuseName bool
 	command := &cobra.Command{
@@ -56,7 +61,7 @@ func (p *program) tenantCreateCommand() *cobra.Command {
 	return command
 }
 
-func (p *program) tenantAction(use, short, method, action string) *cobra.Command {
+func (p tenantCommands) tenantAction(use, short, method, action string) *cobra.Command {
 	return &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
@@ -72,7 +77,7 @@ func (p *program) tenantAction(use, short, method, action string) *cobra.Command
 // usageColumns are the columns of a month's usage in tables.
 var usageColumns = []string{"period", "requests", "reads", "writes", "rows_out", "bytes_in", "bytes_out", "compute_ms", "storage_peak_bytes", "storage_mean_bytes"}
 
-func (p *program) tenantUsageCommand() *cobra.Command {
+func (p tenantCommands) tenantUsageCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "usage TENANT", Short: "Show a tenant's usage by month (with -o json also its limits)", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
@@ -85,7 +90,7 @@ func (p *program) tenantUsageCommand() *cobra.Command {
 	}
 }
 
-func (p *program) tenantDeleteCommand() *cobra.Command {
+func (p tenantCommands) tenantDeleteCommand() *cobra.Command {
 	var confirmed bool
 	command := &cobra.Command{
 		Use: "delete TENANT --yes", Short: "Delete a tenant and all its data", Args: cobra.ExactArgs(1),

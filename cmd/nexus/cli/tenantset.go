@@ -93,7 +93,7 @@ const (
 	isolationHelp = `"serializable" or "read-committed": what transactions see of each other`
 )
 
-func (p *program) tenantSetCommand() *cobra.Command {
+func (p tenantCommands) tenantSetCommand() *cobra.Command {
 	var name, plan, cypher, isolation string
 	var limits types.Limits
 	var reset []string
@@ -135,7 +135,7 @@ func (p *program) tenantSetCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := checkSettingCypher(c.Context(), p, id, change.Cypher); err != nil {
+			if err := checkSettingCypher(c.Context(), p.program, id, change.Cypher); err != nil {
 				return err
 			}
 			answer, err := p.fetch(c.Context(), http.MethodPatch, "/admin/tenants/"+id, change)

@@ -19,7 +19,7 @@ import (
 // topPageSize is the largest page of GET /admin/top.
 const topPageSize = 10_000
 
-func (p *program) tenantTopCommand() *cobra.Command {
+func (p tenantCommands) tenantTopCommand() *cobra.Command {
 	var (
 		sort         string
 		limit        int
@@ -62,7 +62,7 @@ func (p *program) tenantTopCommand() *cobra.Command {
 }
 
 // readTop joins pages until it has limit tenants. A tenant that sank to a later page meanwhile is listed once.
-func (p *program) readTop(ctx context.Context, sort string, limit int) (types.Top, error) {
+func (p tenantCommands) readTop(ctx context.Context, sort string, limit int) (types.Top, error) {
 	cluster, err := p.client()
 	if err != nil {
 		return types.Top{}, err
@@ -85,7 +85,7 @@ func (p *program) readTop(ctx context.Context, sort string, limit int) (types.To
 	return top, nil
 }
 
-func (p *program) printTop(top types.Top) error {
+func (p tenantCommands) printTop(top types.Top) error {
 	text, err := json.Marshal(top)
 	if err != nil {
 		return fmt.Errorf("encode the output: %w", err)
@@ -125,7 +125,7 @@ func percent(share *float64) string {
 
 var topQueryColumns = []string{"shape", "processor_ms", "calls", "failures", "mean_ms", "max_ms", "tenants", "costliest_tenant", "costliest_tenant_ms", "missing_index"}
 
-func (p *program) printTopQueries(ctx context.Context, limit int) error {
+func (p tenantCommands) printTopQueries(ctx context.Context, limit int) error {
 	cluster, err := p.client()
 	if err != nil {
 		return err

@@ -11,13 +11,13 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 )
 
-func (p *program) upgradeCommand() *cobra.Command {
+func (p clusterCommands) upgradeCommand() *cobra.Command {
 	command := &cobra.Command{Use: "upgrade", Short: "Check and finish the upgrade of a cluster to a new release", Args: cobra.NoArgs, RunE: needsSubcommand}
 	command.AddCommand(p.upgradeCheckCommand(), p.finalizeCommand())
 	return command
 }
 
-func (p *program) upgradeCheckCommand() *cobra.Command {
+func (p clusterCommands) upgradeCheckCommand() *cobra.Command {
 	var wait time.Duration
 	command := &cobra.Command{
 		Use:   "check",
@@ -27,21 +27,21 @@ func (p *program) upgradeCheckCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var found health.Diagnosis
-			err := p.look(c.Context(), wait, func(cluster *client.Client) (_ bool, err error) {
+			err := p.doctor().look(c.Context(), wait, func(cluster *client.Client) (_ bool, err error) {
 				found, err = inspect.CheckUpgrade(c.Context(), cluster, command.FeatureLevel)
 				return found.Result == health.OK, err
 			})
 			if err != nil {
 				return err
 			}
-			return p.printDiagnosis(found)
+			return p.doctor().printDiagnosis(found)
 		},
 	}
 	command.Flags().DurationVar(&wait, "wait", 0, "wait this long for all checks to pass, such as 5m")
 	return command
 }
 
-func (p *program) finalizeCommand() *cobra.Command {
+func (p clusterCommands) finalizeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "finalize",
 		Short: "Enable the features of the new release; afterwards a downgrade is no longer possible",

@@ -86,7 +86,7 @@ func (a *assignment) writeTogether(r *run) (bool, error) {
 	}
 	r.stats.PropertiesSet += uint64(count)
 	for i := range a.writes {
-		r.noteStored(a.writes[i].Key, a.writes[i].Value)
+		r.warner().noteStored(a.writes[i].Key, a.writes[i].Value)
 	}
 	return true, nil
 }
@@ -140,7 +140,7 @@ func (r *run) store(target value.Value, key string, v value.Value) error {
 	changed, err := r.setProperty(target, key, v)
 	if changed || err == nil && !v.IsNull() {
 		r.stats.PropertiesSet++
-		r.noteStored(key, v)
+		r.warner().noteStored(key, v)
 	}
 	return err
 }

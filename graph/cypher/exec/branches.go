@@ -202,7 +202,7 @@ func (o *countBranches) remembered(r *run, b *branch, place int, count func(*cou
 	if place < 0 {
 		return count(o, r, b)
 	}
-	c, from := r.cacheFor(place), r.row[b.from].NodeID()
+	c, from := r.caching().cacheFor(place), r.row[b.from].NodeID()
 	if m, found := c.counts.get(from); found {
 		return m, r.step()
 	}
@@ -216,7 +216,7 @@ func (o *countBranches) remembered(r *run, b *branch, place int, count func(*cou
 
 func (o *countBranches) keep(r *run, c *cache, id graph.NodeID, m matches, edgesBefore int) {
 	if c.uses++; !c.off && (c.uses > rememberedAfter || o.edges-edgesBefore >= rememberedEdges) {
-		r.remember(c, id, m)
+		r.caching().remember(c, id, m)
 	}
 }
 
@@ -234,7 +234,7 @@ func (s *branchState) resolve(r *run, b *branch) {
 	if s.types, s.any = b.choice.types(r, nil); b.hop != nil && !g.Tracked() && b.countsEveryEnd(r) {
 		var h graph.Hop
 		if h, s.any = b.hop.resolve(r); s.any {
-			s.reach = new(g.Reach(h))
+			s.reach = new(g.Paths().Reach(h))
 			s.flatBytes = s.reach.FlatBytes()
 		}
 	}
@@ -302,7 +302,7 @@ func (b *branch) nodeCache(r *run) *cache {
 	if b.nodePlace < 0 {
 		return nil
 	}
-	return r.cacheFor(b.nodePlace)
+	return r.caching().cacheFor(b.nodePlace)
 }
 
 // beyond returns the matches that begin with one relationship. c is the cache of the far nodes, or nil.

@@ -127,7 +127,7 @@ func (o *countBranches) countWithDifferentEnds(r *run, b *branch) (sum matches, 
 		return sum, r.step()
 	}
 	t := b.tables(r, runsAfter)
-	if t == nil || other.tables(r, runsAfter) == nil || !t.ends.reset(r, r.cacheAt(b.tablesPlace), degree) {
+	if t == nil || other.tables(r, runsAfter) == nil || !t.ends.reset(r, r.caching().cacheAt(b.tablesPlace), degree) {
 		return o.countPairSlowly(r, b)
 	}
 	var all matches

@@ -29,8 +29,8 @@ type branchTables struct {
 
 // tables notes that a branch has met more relationships, and returns its tables; nil while they would not pay, or have no memory.
 func (b *branch) tables(r *run, edges int) *branchTables {
-	c := r.cacheAt(b.tablesPlace)
-	if c.uses += edges; c.branch == nil && c.uses >= runsAfter && r.enlarge(c, int64(unsafe.Sizeof(branchTables{}))) {
+	c := r.caching().cacheAt(b.tablesPlace)
+	if c.uses += edges; c.branch == nil && c.uses >= runsAfter && r.caching().enlarge(c, int64(unsafe.Sizeof(branchTables{}))) {
 		c.branch = new(branchTables)
 	}
 	return c.branch
@@ -38,13 +38,13 @@ func (b *branch) tables(r *run, edges int) *branchTables {
 
 // reach returns the hop of a branch that has one, with a dense table of its labels once that pays.
 func (b *branch) reach(r *run, s *branchState) *graph.Reach {
-	c := r.cacheAt(b.tablesPlace)
+	c := r.caching().cacheAt(b.tablesPlace)
 	t := c.branch
 	switch {
 	case t == nil || r.draft != nil:
 	case t.flatIn == s.version:
 		return &t.flat
-	case t.flatIn == nil && s.flatBytes > 0 && s.flatBytes <= int64(c.uses)*idsPerQuestion/8 && r.hasRoomFor(c, s.flatBytes) && r.enlarge(c, s.flatBytes):
+	case t.flatIn == nil && s.flatBytes > 0 && s.flatBytes <= int64(c.uses)*idsPerQuestion/8 && r.caching().hasRoomFor(c, s.flatBytes) && r.caching().enlarge(c, s.flatBytes):
 		t.flat = s.reach.Flattened()
 		t.flatIn = s.version
 	}
@@ -59,7 +59,7 @@ func (o *countBranches) weigh(r *run, b *branch, e *graph.Expansion, run *edgeRu
 		n = e.Run(&run.others, nil)
 	}
 	o.edges += n
-	r.cacheAt(b.tablesPlace).uses += n
+	r.caching().cacheAt(b.tablesPlace).uses += n
 	if err := r.visitRun(n); err != nil || !b.choice.allows(r, e.Type()) {
 		return 0, err
 	}

@@ -35,7 +35,12 @@ func (c *compiler) cachePlace() int {
 	return c.program.caches - 1
 }
 
-func (r *run) cacheAt(place int) *cache {
+// runCaches keeps the caches of a run within its memory.
+type runCaches struct{ *run }
+
+func (r *run) caching() runCaches { return runCaches{r} }
+
+func (r runCaches) cacheAt(place int) *cache {
 	if r.caches == nil {
 		r.caches = make([]cache, r.program.caches)
 	}
@@ -43,7 +48,7 @@ func (r *run) cacheAt(place int) *cache {
 }
 
 // cacheFor returns a cache for the version that is being read. It is emptied if it was for another.
-func (r *run) cacheFor(place int) *cache {
+func (r runCaches) cacheFor(place int) *cache {
 	c, g := r.cacheAt(place), r.graph()
 	if c.version != g {
 		r.empty(c)
@@ -52,19 +57,19 @@ func (r *run) cacheFor(place int) *cache {
 	return c
 }
 
-func (r *run) empty(c *cache) {
+func (r runCaches) empty(c *cache) {
 	r.inRow -= c.bytes
 	*c = cache{}
 }
 
 // hasRoomFor reports whether a cache may take more memory.
-func (r *run) hasRoomFor(c *cache, bytes int64) bool {
+func (r runCaches) hasRoomFor(c *cache, bytes int64) bool {
 	most := r.inputs.MaxMemoryBytes
 	return !c.off && (most == 0 || uint64(r.memory+r.inRow+r.built+3*c.bytes+4*bytes) <= most)
 }
 
 // enlarge charges more memory for a cache, or returns false and turns it off.
-func (r *run) enlarge(c *cache, bytes int64) bool {
+func (r runCaches) enlarge(c *cache, bytes int64) bool {
 	if c.off = !r.hasRoomFor(c, bytes); c.off {
 		return false
 	}
@@ -76,14 +81,14 @@ func (r *run) enlarge(c *cache, bytes int64) bool {
 }
 
 // shrink gives back a part of a cache's memory.
-func (r *run) shrink(c *cache, bytes int64) { c.bytes, r.inRow = c.bytes-bytes, r.inRow-bytes }
+func (r runCaches) shrink(c *cache, bytes int64) { c.bytes, r.inRow = c.bytes-bytes, r.inRow-bytes }
 
 // dropCaches frees the memory of all caches, and turns those that had any off. It reports whether there was any.
 func (r *run) dropCaches() (freed bool) {
 	drop := func(c *cache) {
 		if c.bytes > 0 {
 			version, list := c.version, c.list
-			r.empty(c)
+			r.caching().empty(c)
 			c.version, c.list, c.off, freed = version, list, true, true
 		}
 	}
@@ -186,7 +191,7 @@ func (t *countTable) get(id graph.NodeID) (matches, bool) {
 }
 
 // remember adds the matches of a node to a cache, if there is memory for them.
-func (r *run) remember(c *cache, id graph.NodeID, m matches) {
+func (r runCaches) remember(c *cache, id graph.NodeID, m matches) {
 	t, page := &c.counts, uint64(id)/countPage
 	if t.pages == nil && t.used == len(t.keys)/2 && !r.growCounts(c) {
 		return
@@ -209,7 +214,7 @@ func (r *run) remember(c *cache, id graph.NodeID, m matches) {
 }
 
 // growCounts gives a full hash table more places, or pages. It returns false if there is no memory for that.
-func (r *run) growCounts(c *cache) bool {
+func (r runCaches) growCounts(c *cache) bool {
 	old, meta := c.counts, r.graph().Untracked().Meta()
 	if old.keys != nil && meta.NextNode <= maxIDsPerNode*meta.Nodes {
 		pages := meta.NextNode/countPage + 1

@@ -176,7 +176,7 @@ func (s *columnScan) cells(c *lazyColumn, form graph.ColumnForm) (*graph.Cells, 
 		if !known {
 			return nil, nil
 		}
-		c.column = s.run.graph().Column(s.label, key, form)
+		c.column = s.run.graph().Columns().Column(s.label, key, form)
 	}
 	if err := s.run.steps(s.segments.Rows() / cellsPerStep); err != nil {
 		return nil, err

@@ -192,7 +192,7 @@ func (m *maker) node(r *run, n *madeNode, properties *value.Map) error {
 	r.stats.LabelsAdded += uint64(distinctCount(labels))
 	r.stats.PropertiesSet += uint64(present(properties))
 	r.row[n.slot] = value.Node(id)
-	r.noteAllStored(properties)
+	r.warner().noteAllStored(properties)
 	return nil
 }
 
@@ -216,7 +216,7 @@ func (m *maker) relationship(r *run, made *madeRelationship, properties *value.M
 	r.stats.RelationshipsCreated++
 	r.stats.PropertiesSet += uint64(present(properties))
 	r.row[made.slot] = value.Relationship(id)
-	r.noteAllStored(properties)
+	r.warner().noteAllStored(properties)
 	return nil
 }
 

@@ -66,7 +66,7 @@ func (m *nodeMarks) charge(r *run, bytes int64) error {
 		m.held += bytes
 		return r.hold(bytes)
 	}
-	if !r.enlarge(m.cache, bytes) {
+	if !r.caching().enlarge(m.cache, bytes) {
 		return errUndecided
 	}
 	m.held += bytes

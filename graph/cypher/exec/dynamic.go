@@ -185,7 +185,7 @@ func (o *dynamicScan) improve(r *run, label graph.Label, best *dynamicSeek) erro
 		if !ok {
 			continue
 		}
-		index, ok := r.graph().NodeIndex(label, []graph.PropertyKey{k})
+		index, ok := r.graph().Schema().NodeIndex(label, []graph.PropertyKey{k})
 		if !ok || best.index != nil && entriesPerValue(index) >= entriesPerValue(best.index) {
 			continue
 		}

@@ -47,7 +47,7 @@ func (o *countEnds) resolve(r *run) graph.Walk {
 		if !known {
 			return graph.Walk{}
 		}
-		hops[i] = r.graph().Reach(h)
+		hops[i] = r.graph().Paths().Reach(h)
 	}
 	return graph.Walk{Hops: hops, Pause: r.steps, Yield: func(ends []graph.NodeID) error { return o.into.countNodes(r, ends) }}
 }

@@ -30,7 +30,7 @@ func (t *endTable) reset(r *run, c *cache, nodes uint64) bool {
 	t.width = bits.Len64(nodes) + 1
 	size := 1 << t.width
 	if more := int64(size-cap(t.places)) * int64(unsafe.Sizeof(branchEnd{})); more > 0 {
-		if !r.hasRoomFor(c, more) || !r.enlarge(c, more) {
+		if !r.caching().hasRoomFor(c, more) || !r.caching().enlarge(c, more) {
 			return false
 		}
 		t.places = make([]branchEnd, size)

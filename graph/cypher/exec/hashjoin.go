@@ -43,7 +43,7 @@ func (c *compiler) hashJoin(o *plan.HashJoin) stage {
 }
 
 func (o *hashJoin) push(r *run) error {
-	c := r.cacheFor(o.place)
+	c := r.caching().cacheFor(o.place)
 	if c.uses++; (o.eager || c.uses > scansBeforeHashing) && !c.off && !c.hashed.built() {
 		if err := o.build(r, c); err != nil {
 			return err
@@ -93,7 +93,7 @@ func (o *joining) build(r *run, c *cache) error {
 		g = g.Untracked()
 	}
 	cursor, count := o.candidates(r, g)
-	if count > math.MaxInt32 || !r.enlarge(c, int64(count)*(8+hashIndexBytes)) {
+	if count > math.MaxInt32 || !r.caching().enlarge(c, int64(count)*(8+hashIndexBytes)) {
 		c.off = true
 		return nil
 	}

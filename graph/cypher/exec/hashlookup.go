@@ -46,15 +46,15 @@ func (c *compiler) hashedIn(x *ast.Binary) eval {
 
 // hashedList returns the cache with the hash table of a list, or nil. A list is recognised by its memory, as values never change.
 func (r *run) hashedList(place int, items []value.Value) *cache {
-	c := r.cacheAt(place)
+	c := r.caching().cacheAt(place)
 	if len(c.list) != len(items) || &c.list[0] != &items[0] {
-		r.empty(c)
+		r.caching().empty(c)
 		c.list = items
 	}
 	if c.hashed.built() {
 		return c
 	}
-	if c.uses++; c.uses <= 2*scansBeforeHashing || len(items) > math.MaxInt32 || !r.enlarge(c, int64(len(items))*hashIndexBytes) {
+	if c.uses++; c.uses <= 2*scansBeforeHashing || len(items) > math.MaxInt32 || !r.caching().enlarge(c, int64(len(items))*hashIndexBytes) {
 		return nil
 	}
 	hashes := make([]uint64, len(items))

@@ -127,13 +127,13 @@ func (x *indexing) find(r *run) (*graph.Index, bool) {
 		if !ok {
 			return nil, false
 		}
-		return r.graph().RelationshipIndex(typ, ids)
+		return r.graph().Schema().RelationshipIndex(typ, ids)
 	}
 	label, ok := r.label(x.over)
 	if !ok {
 		return nil, false
 	}
-	return r.graph().NodeIndex(label, ids)
+	return r.graph().Schema().NodeIndex(label, ids)
 }
 
 // part is the part of an index to scan.

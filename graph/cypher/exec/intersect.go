@@ -61,8 +61,8 @@ func (n *neighbours) lacks(other graph.NodeID) bool {
 func (n *neighbours) fill(r *run, place int, degree uint64, d graph.Direction, types []graph.Type) error {
 	width := min(max(bits.Len64(degree*bitsPerNeighbour), 6), maxFilterWidth)
 	words := 1 << (width - 6)
-	if c := r.cacheAt(place); words > cap(n.bits) {
-		if more := int64(8*words) - c.bytes; more > 0 && !r.enlarge(c, more) {
+	if c := r.caching().cacheAt(place); words > cap(n.bits) {
+		if more := int64(8*words) - c.bytes; more > 0 && !r.caching().enlarge(c, more) {
 			return nil
 		}
 		n.bits = make([]uint64, words)

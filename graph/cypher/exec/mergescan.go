@@ -76,7 +76,7 @@ func (r *run) noteWritten(entity value.Value) {
 		switch later := t.later; {
 		case later == nil || entity.Kind() != value.KindNode:
 		case len(later.unhashed) == len(t.nodes)+len(later.byHash)+writtenSlack: // building it again costs no more
-			owner.empty(&t.cache)
+			owner.caching().empty(&t.cache)
 		default:
 			later.unhashed = append(later.unhashed, entity.NodeID())
 		}
@@ -167,7 +167,7 @@ func (t *mergeTable) update(r *run, g *graph.Graph) error {
 			continue
 		}
 		hash := t.hashOf(&reader, id)
-		if at, has := slices.BinarySearch(later.byHash[hash], id); !has && r.outermost().enlarge(&t.cache, mergeEntryBytes) {
+		if at, has := slices.BinarySearch(later.byHash[hash], id); !has && r.outermost().caching().enlarge(&t.cache, mergeEntryBytes) {
 			later.byHash[hash] = slices.Insert(later.byHash[hash], at, id)
 		}
 	}
@@ -177,7 +177,7 @@ func (t *mergeTable) update(r *run, g *graph.Graph) error {
 
 func (t *mergeTable) build(r *run, g *graph.Graph) error {
 	count := g.LabelCount(t.label)
-	if count > math.MaxInt32 || !r.outermost().enlarge(&t.cache, int64(count)*(2*8+hashIndexBytes)+8*writtenSlack) {
+	if count > math.MaxInt32 || !r.outermost().caching().enlarge(&t.cache, int64(count)*(2*8+hashIndexBytes)+8*writtenSlack) {
 		t.off = true
 		return nil
 	}

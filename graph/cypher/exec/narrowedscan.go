@@ -109,7 +109,7 @@ func (x *indexing) narrowed(r *run, index *graph.Index, current uint64, most int
 }
 
 func subsetOf(r *run, index *graph.Index, first uint64, next func() (uint64, bool)) (subset *graph.Index, held int64, err error) {
-	subset, add := r.graph().IndexSubset(index)
+	subset, add := r.graph().Schema().IndexSubset(index)
 	for id, ok := first, true; ok; id, ok = next() {
 		size := add(id)
 		if err := r.visit(); err != nil || r.checkMemory(3*held) != nil || !r.tryHold(size) {

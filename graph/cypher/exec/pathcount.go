@@ -76,7 +76,7 @@ func (o *countPaths) push(r *run) error {
 	if !known {
 		return nil
 	}
-	visits, bytes := g.CountPathsCost(chain)
+	visits, bytes := g.Paths().CountPathsCost(chain)
 	if visits > visitsPerStart*fewestStarts(g, chain) || !r.tryHold(int64(bytes)) {
 		return o.next.push(r)
 	}
@@ -84,7 +84,7 @@ func (o *countPaths) push(r *run) error {
 	if err := r.checkpoint(); err != nil { // the Pacer learns of the memory before it is taken
 		return err
 	}
-	n, err := g.CountPaths(chain, r.step)
+	n, err := g.Paths().CountPaths(chain, r.step)
 	if err != nil {
 		return err
 	}
@@ -105,9 +105,9 @@ func (o *countPaths) resolve(r *run) (chain graph.Chain, known bool) {
 
 // fewestStarts returns the number of candidates for the rarest node or relationship of a chain.
 func fewestStarts(g *graph.Graph, chain graph.Chain) uint64 {
-	fewest := g.MostWith(chain.Labels)
+	fewest := g.Paths().MostWith(chain.Labels)
 	for _, h := range chain.Hops {
-		fewest = min(fewest, g.MostWith(h.Labels), g.TypesCount(h.Types))
+		fewest = min(fewest, g.Paths().MostWith(h.Labels), g.TypesCount(h.Types))
 	}
 	return fewest
 }
@@ -140,7 +140,7 @@ func (o *countDegree) push(r *run) error {
 	}
 	if o.version != g {
 		h, known := o.hop.resolve(r)
-		o.version, o.reach, o.known = g, g.Reach(h), known
+		o.version, o.reach, o.known = g, g.Paths().Reach(h), known
 	}
 	if !o.known {
 		return nil

@@ -21,7 +21,7 @@ const maxAnchors = 32
 
 // anchorAt returns the anchor for an end. A new one has no root yet.
 func (s *pathSearch) anchorAt(r *run, root graph.NodeID, backward bool) *anchor {
-	c := r.cacheFor(s.place)
+	c := r.caching().cacheFor(s.place)
 	var a *anchor
 	at := slices.IndexFunc(c.anchors, func(a *anchor) bool { return a.root == root && a.backward == backward })
 	switch {
@@ -29,7 +29,7 @@ func (s *pathSearch) anchorAt(r *run, root graph.NodeID, backward bool) *anchor 
 		a = c.anchors[at]
 		c.anchors = slices.Delete(c.anchors, at, at+1)
 	case len(c.anchors) == maxAnchors || len(c.anchors) > 0 && !s.sharesTrees:
-		r.shrink(c, c.anchors[0].held)
+		r.caching().shrink(c, c.anchors[0].held)
 		c.anchors = slices.Delete(c.anchors, 0, 1)
 		fallthrough
 	default:
@@ -44,7 +44,7 @@ func (s *pathSearch) anchorAt(r *run, root graph.NodeID, backward bool) *anchor 
 func (a *anchor) abandon(r *run) {
 	c := a.cache
 	version, crowded := c.version, c.off && c.bytes > 2*a.held
-	r.empty(c)
+	r.caching().empty(c)
 	c.version, c.off = version, !crowded
 }
 
@@ -58,7 +58,7 @@ func (s *pathSearch) connect(r *run, from, to graph.NodeID, all bool, visit path
 		return visit(nil)
 	case !s.any:
 		return nil
-	case s.sharesTrees && len(s.path.ids) == 0 && !r.cacheFor(s.place).off:
+	case s.sharesTrees && len(s.path.ids) == 0 && !r.caching().cacheFor(s.place).off:
 		a := s.anchorAt(r, from, false)
 		if other := s.anchorAt(r, to, true); other.pairs > a.pairs {
 			a = other

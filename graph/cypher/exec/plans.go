@@ -99,7 +99,7 @@ func Checkpoint(ctx context.Context, pacer Pacer, heldBytes int64) error {
 
 // cached returns a cached or a new program: always the one that planning on this graph would give.
 func (p *Plans) cached(q *bind.Query, g *graph.Graph, basis plan.Basis, used *plan.Basis, work planning) *program {
-	digest, unbuilt := g.Meta().Digest, g.UnbuiltMark()
+	digest, unbuilt := g.Meta().Digest, g.Schema().UnbuiltMark()
 	last := p.last.Load()
 	if last == nil || len(basis.Facts) > 0 || last.digest != digest || last.unbuilt != unbuilt || !last.basis.SameButForFacts(&basis) {
 		if found := p.find(g, basis, used); found != nil {

@@ -135,7 +135,7 @@ func RunWith(
 		}
 	}
 	r.auditEnd(0)
-	result := Result{Stats: r.stats, Rows: out.count, Warnings: r.warnings(), MissingIndexes: compiled.plan.MissingIndexes}
+	result := Result{Stats: r.stats, Rows: out.count, Warnings: r.warner().warnings(), MissingIndexes: compiled.plan.MissingIndexes}
 	if r.program.profile != nil {
 		if result.Profile, result.Plan, err = r.profiled(); err != nil {
 			return Result{}, err

@@ -100,8 +100,8 @@ func (c *compiler) scanGroups(o *plan.ScanGroups) stage {
 	}
 	return func(next operator, p *pipe) operator {
 		return &pushFunc{through{next}, func(r *run) error {
-			s := &groupScan{groupScanning: shared, run: r, pipe: p, next: next, graph: r.graph(), cache: r.cacheAt(shared.place)}
-			defer r.empty(s.cache)
+			s := &groupScan{groupScanning: shared, run: r, pipe: p, next: next, graph: r.graph(), cache: r.caching().cacheAt(shared.place)}
+			defer r.caching().empty(s.cache)
 			if o.Property != "" {
 				s.property, s.reads = r.key(shared.key)
 			}
@@ -233,7 +233,7 @@ func (s *groupScan) placeOf(key *groupKey) *int32 {
 func (s *groupScan) addGroup(key groupKey, m scannedMatch) error {
 	full := len(s.groups) == maxScanGroups
 	s.ungrouped = full && s.seen-s.emptiedAt < minGroupMatches*maxScanGroups || !isGroupable(key.property) ||
-		s.cache.off || s.emptiedAt == 0 && !s.run.enlarge(s.cache, scanGroupBytes)
+		s.cache.off || s.emptiedAt == 0 && !s.run.caching().enlarge(s.cache, scanGroupBytes)
 	if full || s.ungrouped {
 		if err := s.flush(); err != nil {
 			return err
@@ -243,7 +243,7 @@ func (s *groupScan) addGroup(key groupKey, m scannedMatch) error {
 		s.groups = nil
 		s.places = nil
 		s.labelSets = labelSets{}
-		s.run.empty(s.cache)
+		s.run.caching().empty(s.cache)
 		return s.pass(m, 1)
 	}
 	if 2*len(s.groups) == len(s.places) {
@@ -333,7 +333,7 @@ func (s *groupScan) readLabelSet(node graph.NodeID) uint32 {
 	}
 	if l.read++; l.read&(l.read-1) == 0 && l.byNode == nil && s.planned.Relationship != nil {
 		ids := s.graph.Untracked().Meta().NextNode
-		if ids <= l.read*idsPerQuestion && s.run.hasRoomFor(s.cache, 4*int64(ids)) && s.run.enlarge(s.cache, 4*int64(ids)) {
+		if ids <= l.read*idsPerQuestion && s.run.caching().hasRoomFor(s.cache, 4*int64(ids)) && s.run.caching().enlarge(s.cache, 4*int64(ids)) {
 			l.byNode = make([]uint32, ids)
 		}
 	}
@@ -351,7 +351,7 @@ func (s *groupScan) numberOfSeveral() uint32 {
 		l.key = binary.LittleEndian.AppendUint32(l.key, uint32(label))
 	}
 	number, known := l.several[string(l.key)]
-	if !known && s.run.enlarge(s.cache, labelSetBytes+int64(len(l.key))) {
+	if !known && s.run.caching().enlarge(s.cache, labelSetBytes+int64(len(l.key))) {
 		if l.several == nil {
 			l.several = map[string]uint32{}
 		}

@@ -97,7 +97,7 @@ func TestReadColumns_AnswersAsRowsDo(t *testing.T) {
 				sameWithoutShortcuts(t, pick(random, versions...), aggregation(random), plan.AllRules)
 			}
 		}
-		if versions[0].ColumnBytes() == 0 {
+		if versions[0].Columns().ColumnBytes() == 0 {
 			t.Fatal("no column was made, so the test proves nothing")
 		}
 	}

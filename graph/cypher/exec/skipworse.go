@@ -29,7 +29,7 @@ func (o *skipWorse) push(r *run) error {
 		return o.next.push(r)
 	}
 	afterScan := o.next.(interface{ following() operator }).following()
-	column := g.Column(label, key, graph.AsNumbers)
+	column := g.Columns().Column(label, key, graph.AsNumbers)
 	for segments := g.Segments(label); segments.Next(); {
 		var cells *graph.Cells
 		if _, bounded := o.into.bound(); bounded {

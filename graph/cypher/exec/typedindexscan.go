@@ -33,7 +33,7 @@ func (o *typedIndexScan) push(r *run) error {
 	if err != nil || slices.ContainsFunc(args, value.Value.IsNull) {
 		return err
 	}
-	index, ok := r.graph().Index(o.plan.Index)
+	index, ok := r.graph().Schema().Index(o.plan.Index)
 	if !ok || !o.planned(index.Definition()) || !o.answers(args) {
 		return o.everything(r)
 	}

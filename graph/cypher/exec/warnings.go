@@ -29,8 +29,13 @@ func (m *warningCauses) addInner(list bind.Warnings) {
 	}
 }
 
+// runWarnings collects what a run should tell its client beside the rows.
+type runWarnings struct{ *run }
+
+func (r *run) warner() runWarnings { return runWarnings{r} }
+
 // noteStored notes a stored list of mixed types. Integers among floats become floats.
-func (r *run) noteStored(key string, v value.Value) {
+func (r runWarnings) noteStored(key string, v value.Value) {
 	if v.Kind() != value.KindList || v.Packed() != nil || r.mixedList != "" {
 		return
 	}
@@ -43,14 +48,14 @@ func (r *run) noteStored(key string, v value.Value) {
 	}
 }
 
-func (r *run) noteAllStored(properties *value.Map) {
+func (r runWarnings) noteAllStored(properties *value.Map) {
 	for i := range properties.Len() {
 		r.noteStored(properties.At(i))
 	}
 }
 
 // warnings returns those of the plan and of the run.
-func (r *run) warnings() bind.Warnings {
+func (r runWarnings) warnings() bind.Warnings {
 	list := slices.Clip(r.program.plan.Warnings)
 	if r.failedBatches > 0 {
 		list = append(list, r.batchWarning()) // also beyond the bound of the list

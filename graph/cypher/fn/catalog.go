@@ -10,7 +10,7 @@ const listedNameBytes, definitionBytes = 48, 768
 
 // Indexes is Graph.Indexes.
 func (c *Context) Indexes() []graph.IndexDefinition {
-	list, names := c.Graph.Indexes(), 0
+	list, names := c.Graph.Schema().Indexes(), 0
 	for i := range list {
 		names += len(list[i].LabelsOrTypes) + len(list[i].Properties)
 	}
@@ -20,7 +20,7 @@ func (c *Context) Indexes() []graph.IndexDefinition {
 
 // Constraints is Graph.Constraints.
 func (c *Context) Constraints() []graph.ConstraintDefinition {
-	list, names := c.Graph.Constraints(), 0
+	list, names := c.Graph.Schema().Constraints(), 0
 	for i := range list {
 		names += len(list[i].Properties)
 	}

@@ -121,7 +121,7 @@ func RecordOf(g *graph.Graph) (*Record, error) {
 		return RecordIn(graph.StateOf(g))
 	}
 	r := &Record{markers: markersOf(g)}
-	r.hasData = g.Meta().Nodes > uint64(len(r.markers)) || len(g.Indexes())+len(g.Constraints()) > 0 || graph.HasRoles(graph.StateOf(g))
+	r.hasData = g.Meta().Nodes > uint64(len(r.markers)) || len(g.Schema().Indexes())+len(g.Schema().Constraints()) > 0 || graph.HasRoles(graph.StateOf(g))
 	return r, nil
 }
 

@@ -206,13 +206,13 @@ func (t *treeBuilder) covered(o *IndexScan) (all, entries, distinct float64) {
 	if o.Relationship != nil {
 		all = t.types([]string{o.Over})
 		typ, known := t.graph.Type(o.Over)
-		if x, found = t.graph.RelationshipIndex(typ, keys); !known {
+		if x, found = t.graph.Schema().RelationshipIndex(typ, keys); !known {
 			found = false
 		}
 	} else {
 		all = t.stats.label(o.Over)
 		label, known := t.graph.Label(o.Over)
-		if x, found = t.graph.NodeIndex(label, keys); !known {
+		if x, found = t.graph.Schema().NodeIndex(label, keys); !known {
 			found = false
 		}
 	}

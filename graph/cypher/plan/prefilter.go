@@ -103,7 +103,7 @@ func (p *planner) relationshipPrefilter(f *Prefilter, typ ast.LabelExpr, where [
 
 // vectorNames returns the labels or types of the vector index with a name, or of all for "".
 func vectorNames(g *graph.Graph, entity graph.EntityKind, index string) (names []string) {
-	for d := range g.VectorIndexes() {
+	for d := range g.Schema().VectorIndexes() {
 		for _, over := range d.LabelsOrTypes {
 			if d.Entity == entity && (index == "" || d.Name == index) && len(names) < maxPrefilterStarts && !slices.Contains(names, over) {
 				names = append(names, over)

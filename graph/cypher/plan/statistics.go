@@ -200,15 +200,15 @@ func readFact(g *graph.Graph, key factKey) fact {
 	case factTypeIndexes:
 		l.indexes = indexesOver(g, graph.RelationshipEntity, name, online)
 	case factRequired:
-		l.keys = g.RequiredProperties(graph.NodeEntity, name)
+		l.keys = g.Schema().RequiredProperties(graph.NodeEntity, name)
 	case factTypeRequired:
-		l.keys = g.RequiredProperties(graph.RelationshipEntity, name)
+		l.keys = g.Schema().RequiredProperties(graph.RelationshipEntity, name)
 	case factVectorLabels:
 		l.keys = vectorNames(g, graph.NodeEntity, name)
 	case factVectorTypes:
 		l.keys = vectorNames(g, graph.RelationshipEntity, name)
 	case factEntries:
-		if x, ok := g.Index(name); ok {
+		if x, ok := g.Schema().Index(name); ok {
 			l.number = x.Len()
 		}
 	case factComplete:
@@ -216,7 +216,7 @@ func readFact(g *graph.Graph, key factKey) fact {
 			l.number = 1
 		}
 	case factDistinct:
-		if x, ok := g.Index(name); ok {
+		if x, ok := g.Schema().Index(name); ok {
 			l.number = x.DistinctEstimate()
 		}
 	}
@@ -230,18 +230,18 @@ func sampledFact(g *graph.Graph, key factKey) float64 {
 		if !known || !used {
 			return 1 / equalShare
 		}
-		return 1 / g.EstimateEqualShare(label, property)
+		return 1 / g.Estimates().EqualShare(label, property)
 	}
 	t, known := g.Type(key.name)
 	switch {
 	case !known:
 	case key.kind == factEndNodes:
-		return float64(g.EstimateEndNodes(t, key.direction))
+		return float64(g.Estimates().EndNodes(t, key.direction))
 	case key.kind == factEndDegree:
-		return g.EstimateEndDegree(t, key.direction)
+		return g.Estimates().EndDegree(t, key.direction)
 	default:
 		if label, known := g.Label(key.with); known {
-			return sharedBy * g.EstimateLabelledEnds(t, key.direction, label)
+			return sharedBy * g.Estimates().LabelledEnds(t, key.direction, label)
 		}
 	}
 	return 0
@@ -254,7 +254,7 @@ func indexesOver(g *graph.Graph, entity graph.EntityKind, over string, usable fu
 	if g.Meta().SchemaVersion == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(g.IndexesOver(entity, over), func(d graph.IndexDefinition) bool {
+	return slices.DeleteFunc(g.Schema().IndexesOver(entity, over), func(d graph.IndexDefinition) bool {
 		planned := d.Kind == graph.RangeIndex || d.Kind == graph.TextIndex || d.Kind == graph.PointIndex
 		return !planned || !usable(d)
 	})

@@ -132,7 +132,7 @@ func (i *Image) forkAs(fork fsm.Fork, dir string) (term uint64, err error) {
 
 // seed writes a machine and a log into each data directory, from one reading of the image.
 func (i *Image) seed(term uint64, voters []network.Contact, dirs ...string) error {
-	stream, err := i.Stream()
+	stream, err := i.Recovery().Stream()
 	if err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func fanOut(stream io.Reader, n int, read func(k int, copied io.ReadCloser) erro
 
 // copyOf copies a machine as a snapshot travels, with all its checks.
 func (i *Image) copyOf(source *fsm.Offline) (*fsm.Offline, error) {
-	stream, err := source.Stream()
+	stream, err := source.Recovery().Stream()
 	if err != nil {
 		return nil, err
 	}

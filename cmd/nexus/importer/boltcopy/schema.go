@@ -162,13 +162,13 @@ func (t *trialGraph) hasEquivalent(ctx context.Context, r rule, clash *apierror.
 	}
 	switch clash.Name {
 	case apierror.ConditionAlreadyConstrained:
-		return slices.ContainsFunc(t.graph.Constraints(), func(has graph.ConstraintDefinition) bool {
-			wanted := alone.graph.Constraints()[0].Kind
+		return slices.ContainsFunc(t.graph.Schema().Constraints(), func(has graph.ConstraintDefinition) bool {
+			wanted := alone.graph.Schema().Constraints()[0].Kind
 			return has.Name == clash.Arguments[0] && (has.Kind == wanted || has.Kind == graph.Key)
 		})
 	case apierror.ConditionAlreadyIndexed, apierror.ConditionIndexedByConstraint:
-		return r.index != "" && slices.ContainsFunc(t.graph.Indexes(), func(has graph.IndexDefinition) bool {
-			return has.Name == clash.Arguments[0] && value.Equivalent(withoutTuning(has.Settings), withoutTuning(alone.graph.Indexes()[0].Settings))
+		return r.index != "" && slices.ContainsFunc(t.graph.Schema().Indexes(), func(has graph.IndexDefinition) bool {
+			return has.Name == clash.Arguments[0] && value.Equivalent(withoutTuning(has.Settings), withoutTuning(alone.graph.Schema().Indexes()[0].Settings))
 		})
 	}
 	return false

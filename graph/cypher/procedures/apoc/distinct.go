@@ -40,7 +40,7 @@ func distinctCount(c *fn.Context, args []value.Value, yield func([]value.Value) 
 
 // indexedPairs returns the labels and keys of the indexes of nodes. An empty label or key matches all.
 func indexedPairs(g *graph.Graph, label, key string) (pairs [][2]string) {
-	for _, x := range g.Indexes() {
+	for _, x := range g.Schema().Indexes() {
 		for _, l := range x.LabelsOrTypes {
 			for _, k := range x.Properties {
 				if x.Entity == graph.NodeEntity && (label == "" || l == label) && (key == "" || k == key) {

@@ -49,7 +49,7 @@ func survey(c *fn.Context, config value.Value) (*describe.Description, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &describe.Description{Indexes: g.Indexes(), Constraints: g.Constraints()}
+	d := &describe.Description{Indexes: g.Schema().Indexes(), Constraints: g.Schema().Constraints()}
 	for _, label := range describe.Labels(g) {
 		if label.Count > 0 && !labels.leavesOut(label.Name) {
 			d.Labels = append(d.Labels, describe.Name{NameCount: label})

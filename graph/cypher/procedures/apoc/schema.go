@@ -133,7 +133,7 @@ func indexRow(g *graph.Graph, x *graph.IndexDefinition, constraint uint64) []val
 		return row
 	}
 	size, selectivity := uint64(0), 1.0
-	if index, ok := g.Index(x.Name); ok && index.Len() > 0 {
+	if index, ok := g.Schema().Index(x.Name); ok && index.Len() > 0 {
 		size, selectivity = index.Len(), float64(index.DistinctEstimate())/float64(index.Len())
 	}
 	properties, provider := " {"+strings.Join(x.Properties, ", ")+"}", strings.ToLower(kind)
