@@ -13,7 +13,7 @@ type idempotencyBatch struct{ *batchContext }
 // check checks a write's idempotency key. It returns nil if the write should be applied, and otherwise the replayed
 // result or an error.
 func (b *idempotencyBatch) check(t *tenant, c *command.GraphWrite) *Result {
-	if err := CheckKey(c.Idempotency.Key); err != nil {
+	if err := checkKey(c.Idempotency.Key); err != nil {
 		return &Result{Err: err}
 	}
 	record, err := getIdempotency(b.records.System().System, c.Tenant, c.Idempotency)
@@ -59,7 +59,7 @@ func (m *StateMachine) IdempotencyRecord(t tenancy.ID, key string) (*Idempotency
 
 // PartRecord is like IdempotencyRecord, but looks up one step of a multi-step request.
 func (m *StateMachine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*IdempotencyRecord, bool) {
-	if CheckKey(key.Key) != nil {
+	if checkKey(key.Key) != nil {
 		return nil, false
 	}
 	m.handles.RLock()

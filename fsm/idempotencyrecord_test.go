@@ -28,7 +28,7 @@ func TestIdempotency_RecordRoundTrip(t *testing.T) {
 
 func TestCheckKey_AcceptsOnlyVisibleASCII(t *testing.T) {
 	for key, valid := range map[string]bool{"order-1": true, "": false, "a b": false, "ü": false} {
-		if err := CheckKey(key); (err == nil) != valid {
+		if err := checkKey(key); (err == nil) != valid {
 			t.Errorf("%q: %v", key, err)
 		}
 	}

@@ -56,8 +56,8 @@ func decodeIdempotencyTotals(raw []byte) (idempotencyTotals, error) {
 	return idempotencyTotals{binary.BigEndian.Uint64(raw), binary.BigEndian.Uint64(raw[8:])}, nil
 }
 
-// CheckKey returns an error for an invalid key.
-func CheckKey(key string) error {
+// checkKey returns an error for an invalid key.
+func checkKey(key string) error {
 	if len(key) == 0 || len(key) > command.MaxIdempotencyKey {
 		return &command.InvalidError{Err: fmt.Errorf("an idempotency key of %d bytes: it must have 1 to %d", len(key), command.MaxIdempotencyKey)}
 	}
@@ -87,7 +87,7 @@ func idempotencyKeyNamed(name []byte) (*command.IdempotencyKey, error) {
 	} else if stepwise {
 		k.Part = binary.BigEndian.Uint32(part)
 	}
-	return k, CheckKey(k.Key)
+	return k, checkKey(k.Key)
 }
 
 // idempotencySuffix is the store suffix of an idempotency record.

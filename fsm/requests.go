@@ -24,7 +24,7 @@ func (b *idempotencyBatch) recordRequest(c *command.RecordRequest, tenants *tena
 			return Result{Err: ErrTenantUnknown}
 		}
 	}
-	if err := CheckKey(c.Idempotency.Key); err != nil {
+	if err := checkKey(c.Idempotency.Key); err != nil {
 		return Result{Err: err}
 	}
 	known, err := getIdempotency(b.records.System().System, c.Tenant, &c.Idempotency)

@@ -33,8 +33,8 @@ func ParsePermissions(names []string) ([]Permission, error) {
 	return slices.DeleteFunc(Permissions(), func(p Permission) bool { return !slices.Contains(names, string(p)) }), nil
 }
 
-// PermissionOf returns the permission at the hub that grants a permission of a tenant.
-func PermissionOf(f tenancy.Permission) Permission {
+// permissionOf returns the permission at the hub that grants a permission of a tenant.
+func permissionOf(f tenancy.Permission) Permission {
 	switch f {
 	case tenancy.PermissionDatabaseWrite, tenancy.PermissionMCPDeleteNode, tenancy.PermissionMCPDeleteEntities,
 		tenancy.PermissionMCPDeleteObservations, tenancy.PermissionMCPDeleteRelations, tenancy.PermissionMCPForget:
@@ -55,7 +55,7 @@ var functionSets = func() (sets [1 << 4]tenancy.PermissionSet) {
 	for subset := range sets {
 		var names []string
 		for _, f := range tenancy.Permissions() {
-			granted := subset&(1<<slices.Index(Permissions(), PermissionOf(f))) != 0
+			granted := subset&(1<<slices.Index(Permissions(), permissionOf(f))) != 0
 			if granted && tenancy.EveryPermission().Allows(tenancy.RoleTenant, f) {
 				names = append(names, f.Name())
 			}

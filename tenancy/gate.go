@@ -40,7 +40,7 @@ type Gate struct {
 
 // decoyHash is compared if there is no record, so that an unknown key takes as long as a wrong secret. A match does not
 // admit: a key without a record is always refused.
-var decoyHash = HashSecret("no key has this secret")
+var decoyHash = hashSecret("no key has this secret")
 
 // Credential is what a client gives as its key. A connection parses it once for all its requests. The zero value is none.
 type Credential struct {

@@ -145,7 +145,7 @@ func TestGate_DecoyAdmitsNobody(t *testing.T) {
 	h := newHouse(t)
 	secret := "DecoyDecoyDecoyDecoyDecoyDecoyDecoyDecoyDec"
 	before := decoyHash
-	decoyHash = HashSecret(secret)
+	decoyHash = hashSecret(secret)
 	defer func() { decoyHash = before }()
 	if principal, err := (Gate{}).Authenticate(h, ParseCredential(sealed("nx_op_0000000000000000_"+secret)), 0); err != ErrInvalidToken || !principal.IsZero() {
 		t.Errorf("got %+v and error %v, want ErrInvalidToken", principal, err)

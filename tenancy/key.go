@@ -43,8 +43,8 @@ func (k KeyKind) Known() bool { return k == KeyLive || k == KeyTest || k == KeyO
 // SecretHash is the SHA-256 of a key's secret, over its 43 ASCII characters. It is stored instead of the secret.
 type SecretHash [sha256.Size]byte
 
-// HashSecret returns the hash under which a secret of 43 characters is stored.
-func HashSecret(secret string) SecretHash {
+// hashSecret returns the hash under which a secret of 43 characters is stored.
+func hashSecret(secret string) SecretHash {
 	var ascii [KeySecretLength]byte
 	n := copy(ascii[:], secret)
 	return sha256.Sum256(ascii[:n])
@@ -174,7 +174,7 @@ func ParseKey(text string) (ParsedKey, error) {
 	if text[len(text)-keyChecksumLength:] != string(sum[:]) || !allAlphabet(id) || !allAlphabet(secret) {
 		return ParsedKey{}, ErrKeySyntax
 	}
-	return ParsedKey{Kind: kind, ID: id, SecretHash: HashSecret(secret)}, nil
+	return ParsedKey{Kind: kind, ID: id, SecretHash: hashSecret(secret)}, nil
 }
 
 // cutKind removes "nx_<kind>_" from a key's text.

@@ -153,7 +153,7 @@ func TestParseKey_RefusesForeignAlphabetWithRightChecksum(t *testing.T) {
 }
 
 func TestSecretHash_TextFormIsLowerCaseHexOnly(t *testing.T) {
-	hash := HashSecret("x")
+	hash := hashSecret("x")
 	back, err := ParseSecretHash(hash.String())
 	if err != nil || back != hash {
 		t.Fatalf("got %v and error %v, want %v", back, err, hash)
@@ -184,7 +184,7 @@ func FuzzParseKey(f *testing.F) {
 			t.Fatalf("%q was parsed as %+v", text, key)
 		}
 		secret := text[len(text)-49 : len(text)-6]
-		if HashSecret(secret) != key.SecretHash {
+		if hashSecret(secret) != key.SecretHash {
 			t.Fatalf("%q: the hash does not match the secret", text)
 		}
 	})

@@ -23,7 +23,7 @@ var plansText []byte
 
 // plansTable is plansText, parsed once. It panics if the embedded table is invalid.
 var plansTable = sync.OnceValue(func() []Plan {
-	plans, err := ParsePlans(plansText)
+	plans, err := parsePlans(plansText)
 	if err != nil {
 		panic(fmt.Sprintf("embedded plans.toml: %v", err))
 	}
@@ -75,9 +75,9 @@ func (e *UnknownPlanError) APIError() *apierror.Error {
 	return apierror.New(apierror.BadRequest, "%s", e.Error())
 }
 
-// ParsePlans parses a table of plans: [[plan]] with a name and every limit, each a non-negative integer or "none". Missing,
+// parsePlans parses a table of plans: [[plan]] with a name and every limit, each a non-negative integer or "none". Missing,
 // unknown and mistyped fields and repeated names are errors.
-func ParsePlans(text []byte) ([]Plan, error) {
+func parsePlans(text []byte) ([]Plan, error) {
 	var file struct {
 		Plan []map[string]any `toml:"plan"`
 	}

@@ -58,7 +58,7 @@ func TestResolveLimits(t *testing.T) {
 func TestParsePlans_IsStrict(t *testing.T) {
 	whole := string(plansText)
 	free := whole[:strings.Index(whole, `[[plan]]`+"\n"+`name = "pro"`)]
-	if plans, err := ParsePlans([]byte(free)); err != nil || len(plans) != 1 {
+	if plans, err := parsePlans([]byte(free)); err != nil || len(plans) != 1 {
 		t.Fatalf("got plans %v and error %v, want one plan", plans, err)
 	}
 	for what, bad := range map[string]string{
@@ -74,7 +74,7 @@ func TestParsePlans_IsStrict(t *testing.T) {
 		"other table":    free + "[extra]\na = 1\n",
 		"no TOML":        "[[plan",
 	} {
-		if plans, err := ParsePlans([]byte(bad)); err == nil {
+		if plans, err := parsePlans([]byte(bad)); err == nil {
 			t.Errorf("%s was accepted: %+v", what, plans)
 		}
 	}

@@ -27,7 +27,7 @@ func sampleKey() *KeyRecord {
 	return &KeyRecord{
 		AuthVersion: 3, CreatedAtMs: 1_790_000_000_000, ExpiresAtMs: 1_800_000_000_000, AllowedFunctions: functions,
 		GraceUntilMs: 1_795_000_060_000, ID: "0123456789ABCDef", Kind: KeyLive, Name: "agent é", RevokedAtMs: 1_795_000_000_000,
-		Role: RoleTenant, SecretSHA256: HashSecret("golden"), Tenant: IDFromNumber(300),
+		Role: RoleTenant, SecretSHA256: hashSecret("golden"), Tenant: IDFromNumber(300),
 	}
 }
 
@@ -40,7 +40,7 @@ func sampleDerivedKey() *KeyRecord {
 func sampleOperatorKey() *KeyRecord {
 	return &KeyRecord{
 		AuthVersion: 1, CreatedAtMs: 1, AllowedFunctions: EveryPermission(), ID: "zzzzzzzzzzzzzzzz", Kind: KeyOperator,
-		Name: "operator", Role: RoleOperator, SecretSHA256: HashSecret("golden operator"),
+		Name: "operator", Role: RoleOperator, SecretSHA256: hashSecret("golden operator"),
 	}
 }
 
@@ -142,7 +142,7 @@ func drawKeyRecord(t *rapid.T) *KeyRecord {
 		AuthVersion: rapid.Uint64().Draw(t, "auth version"), CreatedAtMs: times.Draw(t, "created"), ExpiresAtMs: times.Draw(t, "expires"),
 		AllowedFunctions: set, GraceUntilMs: times.Draw(t, "grace"), ID: rapid.StringMatching(`[0-9A-Za-z]{16}`).Draw(t, "id"),
 		Kind: rapid.SampledFrom([]KeyKind{KeyLive, KeyTest, KeyOperator}).Draw(t, "kind"), Name: rapid.StringMatching(`[ -~é]{0,40}`).Draw(t, "name"),
-		RevokedAtMs: times.Draw(t, "revoked"), Role: RoleOperator, SecretSHA256: HashSecret(rapid.String().Draw(t, "secret")),
+		RevokedAtMs: times.Draw(t, "revoked"), Role: RoleOperator, SecretSHA256: hashSecret(rapid.String().Draw(t, "secret")),
 	}
 	if record.Kind != KeyOperator {
 		record.Role, record.Tenant = RoleTenant, IDFromNumber(rapid.Uint64Min(1).Draw(t, "tenant"))

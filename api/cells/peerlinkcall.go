@@ -122,7 +122,7 @@ func (l *Link) Join(ctx context.Context, home *tenancy.Cell, request []byte) (an
 	return answer, nil
 }
 
-func (c *calls) serveJoin(conn *LinkConn) {
+func (c *calls) serveJoin(conn *linkConn) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	if c.join == nil {

@@ -72,16 +72,16 @@ type Link struct {
 
 	mu         sync.Mutex // guards all below
 	listeners  map[LinkPurpose]*listener
-	accepted   map[*LinkConn]struct{}
+	accepted   map[*linkConn]struct{}
 	failed     map[string]time.Time // by address
 	remotes    map[remoteKey]*remote
 	transports []*http.Transport
 	closed     bool
 }
 
-// NewLink returns a link, and serves the port. cells returns the newest records.
-func NewLink(port LinkPort, cells func() *fsm.Cells) *Link {
-	l := &Link{port: port, cells: cells, listeners: map[LinkPurpose]*listener{}, accepted: map[*LinkConn]struct{}{}, failed: map[string]time.Time{}}
+// newLink returns a link, and serves the port. cells returns the newest records.
+func newLink(port LinkPort, cells func() *fsm.Cells) *Link {
+	l := &Link{port: port, cells: cells, listeners: map[LinkPurpose]*listener{}, accepted: map[*linkConn]struct{}{}, failed: map[string]time.Time{}}
 	l.remotes = map[remoteKey]*remote{}
 	l.calls = newCalls(l)
 	port.ServeCells(l)
@@ -93,19 +93,19 @@ func (l *Link) Close() {
 	l.mu.Lock()
 	l.closed = true
 	l.mu.Unlock()
-	l.closeAccepted(func(*LinkConn) bool { return true })
+	l.closeAccepted(func(*linkConn) bool { return true })
 	l.calls.close()
 }
 
 // CloseDistrusted closes the connections of nodes that the records no longer accept.
 func (l *Link) CloseDistrusted() {
-	l.closeAccepted(func(c *LinkConn) bool {
+	l.closeAccepted(func(c *linkConn) bool {
 		cell, known := l.cells().Cell(c.From)
 		return c.From != 0 && (!known || !names(cell, c.foreigner))
 	})
 }
 
-func (l *Link) closeAccepted(chosen func(*LinkConn) bool) {
+func (l *Link) closeAccepted(chosen func(*linkConn) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for c := range l.accepted {
@@ -116,8 +116,8 @@ func (l *Link) closeAccepted(chosen func(*LinkConn) bool) {
 	}
 }
 
-// LinkConn is a connection that another cell has opened.
-type LinkConn struct {
+// linkConn is a connection that another cell has opened.
+type linkConn struct {
 	net.Conn
 	// From is 0 for a cluster that wants to join.
 	From      tenancy.CellID
@@ -126,7 +126,7 @@ type LinkConn struct {
 }
 
 // Close implements net.Conn.
-func (c *LinkConn) Close() error {
+func (c *linkConn) Close() error {
 	c.link.mu.Lock()
 	delete(c.link.accepted, c)
 	c.link.mu.Unlock()
@@ -138,7 +138,7 @@ func (l *Link) Open() bool { return l.cells().Member() }
 
 // Accept implements peer.Cells.
 func (l *Link) Accept(conn net.Conn, from peer.Foreigner) {
-	c := &LinkConn{Conn: conn, foreigner: from, link: l}
+	c := &linkConn{Conn: conn, foreigner: from, link: l}
 	var purpose [1]byte
 	_ = conn.SetDeadline(time.Now().Add(openTimeout)) // fails only if reading does
 	_, err := io.ReadFull(conn, purpose[:])
@@ -151,7 +151,7 @@ func (l *Link) Accept(conn net.Conn, from peer.Foreigner) {
 }
 
 // admit passes a connection to its listener, if a cell has opened it.
-func (l *Link) admit(c *LinkConn, purpose LinkPurpose) bool {
+func (l *Link) admit(c *linkConn, purpose LinkPurpose) bool {
 	for _, cell := range l.cells().All() {
 		if (cell.State != tenancy.CellRemoved || purpose == Calls) && verify(cell, c.foreigner) == nil { // a removed one may learn of that
 			c.From = cell.ID
@@ -194,7 +194,7 @@ func verify(cell *tenancy.Cell, f peer.Foreigner) error {
 
 // Listener returns the connections for a purpose, as *Conn. Until it is called, and after its Close, they are refused.
 func (l *Link) Listener(purpose LinkPurpose) net.Listener {
-	to := &listener{link: l, purpose: purpose, conns: make(chan *LinkConn), done: make(chan struct{})}
+	to := &listener{link: l, purpose: purpose, conns: make(chan *linkConn), done: make(chan struct{})}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.listeners[purpose] = to
@@ -204,7 +204,7 @@ func (l *Link) Listener(purpose LinkPurpose) net.Listener {
 type listener struct {
 	link    *Link
 	purpose LinkPurpose
-	conns   chan *LinkConn
+	conns   chan *linkConn
 	done    chan struct{}
 	closing sync.Once
 }
@@ -330,7 +330,7 @@ type cellKey struct{}
 
 // WithCell is the ConnContext of an HTTP server that serves a Listener.
 func WithCell(ctx context.Context, conn net.Conn) context.Context {
-	return context.WithValue(ctx, cellKey{}, conn.(*LinkConn).From)
+	return context.WithValue(ctx, cellKey{}, conn.(*linkConn).From)
 }
 
 // CellOf returns the cell that has sent a request; 0 if a client has.

@@ -99,7 +99,7 @@ type Service struct {
 func New(config Config) *Service {
 	c := &config
 	c.jobs = newJobs()
-	link := NewLink(c.Node, c.cells)
+	link := newLink(c.Node, c.cells)
 	calls := newLinks(c, link)
 	s := &Service{Link: link, home: newHome(c, calls), member: newMember(c, calls)}
 	exchangePlans.serve(calls, c.servePlans)

@@ -8,7 +8,7 @@
 //	Sink.Close            syncs the snapshot and gives it its name; only then is it listed
 //	Store.Open            a snapshot as a stream of known length: header, files in blocks with CRCs, a SHA-256
 //	Store.Renew           replaces the newest snapshot by a later checkpoint, to free the tables that it pins
-//	Unpack                unpacks a stream into a new directory, verified and synced
+//	unpack                unpacks a stream into a new directory, verified and synced
 //
 // Invariants: a listed snapshot is complete and durable, except between Release and Renew.
 // Only the newest is kept, besides those being streamed. No part of a

@@ -41,7 +41,7 @@ func exercise(files store.Files, dir string, stream []byte) (acknowledged uint64
 	if err != nil {
 		return acknowledged, err
 	}
-	_, unpacked := Unpack(source, files, "/unpacked")
+	_, unpacked := unpack(source, files, "/unpacked")
 	_, err = s.Taken()
 	return acknowledged, errors.Join(unpacked, source.Close(), err)
 }
@@ -72,7 +72,7 @@ func TestStore_KeepsAWholeSnapshotWhicheverCallOfTheDiskFails(t *testing.T) {
 			t.Fatalf("call %d failed: got the snapshots %v (%v), want one of index %d or later", failing, metas, err, acknowledged)
 		}
 		_, raw := read(t, s, metas[0].ID)
-		if _, err := Unpack(bytes.NewReader(raw), filesOn(vfs.NewMem()), "/checked"); err != nil {
+		if _, err := unpack(bytes.NewReader(raw), filesOn(vfs.NewMem()), "/checked"); err != nil {
 			t.Errorf("call %d failed: the newest snapshot is damaged: %v", failing, err)
 		}
 	}

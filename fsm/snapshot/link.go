@@ -19,7 +19,7 @@ func (s *Store) Unpack(source io.Reader, dir string) (Header, error) {
 	}
 	own, is := inner.(*stream)
 	if !is || own.owner != s || own.begun || s.files.Exists(dir) {
-		return Unpack(source, s.files, dir)
+		return unpack(source, s.files, dir)
 	}
 	if err := own.linkInto(dir); err != nil {
 		return Header{}, fmt.Errorf("unpack a snapshot: %w", err)

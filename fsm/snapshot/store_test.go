@@ -116,7 +116,7 @@ func TestStore_StreamRoundTrips(t *testing.T) {
 		t.Fatalf("the copied snapshot gives another stream: %d bytes, want %d", len(copied), len(raw))
 	}
 	files := filesOn(vfs.NewMem())
-	h, err := Unpack(bytes.NewReader(raw), files, "/unpacked")
+	h, err := unpack(bytes.NewReader(raw), files, "/unpacked")
 	if err != nil || h.Applied != 100 || h.Index != 90 || h.ClusterID != "cluster" {
 		t.Fatalf("header %+v, %v; want applied 100, index 90, cluster \"cluster\"", h, err)
 	}
@@ -130,7 +130,7 @@ func TestStore_StreamRoundTrips(t *testing.T) {
 			t.Fatalf("%s has %d bytes, want %d with the same content (%v)", name, len(got), len(want), err)
 		}
 	}
-	if _, err := Unpack(bytes.NewReader(raw), files, "/unpacked"); err == nil {
+	if _, err := unpack(bytes.NewReader(raw), files, "/unpacked"); err == nil {
 		t.Fatal("a stream was unpacked into an existing directory")
 	}
 }
@@ -323,7 +323,7 @@ func FuzzUnpack(f *testing.F) {
 	f.Add(append(raw, 1, 2, 3, 0, 0, 0, 0))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		files := filesOn(vfs.NewMem())
-		if _, err := Unpack(bytes.NewReader(raw), files, "/in/dir"); err == nil {
+		if _, err := unpack(bytes.NewReader(raw), files, "/in/dir"); err == nil {
 			return
 		}
 		names, err := files.List("/in")

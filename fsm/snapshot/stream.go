@@ -270,8 +270,8 @@ func (r *receiver) finish() error {
 	return r.failure
 }
 
-// Unpack unpacks a complete stream into dir, which must not exist, and syncs it.
-func Unpack(source io.Reader, files store.Files, dir string) (Header, error) {
+// unpack unpacks a complete stream into dir, which must not exist, and syncs it.
+func unpack(source io.Reader, files store.Files, dir string) (Header, error) {
 	if files.Exists(dir) {
 		return Header{}, fmt.Errorf("unpack a snapshot: %s already exists", dir)
 	}

@@ -174,7 +174,7 @@ func (s BatchSpace) Delete(kind Kind, suffix []byte) {
 
 // DropEvents removes the events from one number up to another with one range deletion.
 func (s BatchSpace) DropEvents(first, end uint64) {
-	s.batch.deleteBetween(s.key(Event, AppendID(nil, first)), s.key(Event, AppendID(nil, end)))
+	s.batch.deleteBetween(s.key(Event, appendID(nil, first)), s.key(Event, appendID(nil, end)))
 }
 
 // DropAll removes the whole database with one range deletion.

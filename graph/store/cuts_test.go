@@ -18,7 +18,7 @@ func TestCuts_SetOnlyBusyKindsApart(t *testing.T) {
 		b := s.NewBatch()
 		for id := range uint64(1000) {
 			space := b.Space(tenancy.IDFromNumber(1+id*c.tenants/1000), 0)
-			space.Set(Node, AppendID(nil, id), make([]byte, 1000))
+			space.Set(Node, appendID(nil, id), make([]byte, 1000))
 			space.Set(Meta, nil, nil)
 		}
 		if err := b.Commit(1, 1); err != nil {
@@ -46,7 +46,7 @@ func TestCuts_LeaveAnIdleTenantOutOfABulkWritesTables(t *testing.T) {
 	b := s.NewBatch()
 	space := b.Space(tenancy.IDFromNumber(2), 0)
 	for id := range uint64(1000) {
-		space.Set(Node, AppendID(nil, id), make([]byte, 1000))
+		space.Set(Node, appendID(nil, id), make([]byte, 1000))
 	}
 	space.Set(Meta, nil, nil)
 	if err := errors.Join(b.Commit(1, 1), s.Flush()); err != nil {
@@ -72,7 +72,7 @@ func TestCuts_DoNotStallABriefStore(t *testing.T) {
 	for turn := range uint64(4 * stopSublevels) { // each table overlaps only the one before it
 		b := s.NewBatch()
 		for id := 300 * turn; id <= 300*(turn+1); id++ {
-			b.Space(tenancy.IDFromNumber(1), 0).Set(Node, AppendID(nil, id), make([]byte, 1000))
+			b.Space(tenancy.IDFromNumber(1), 0).Set(Node, appendID(nil, id), make([]byte, 1000))
 		}
 		if err := errors.Join(b.Commit(turn+1, 1), s.Flush()); err != nil {
 			t.Fatal(err)

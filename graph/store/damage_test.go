@@ -79,9 +79,9 @@ func filled(t testing.TB, fs vfs.FS, dir string) {
 	for index := uint64(1); index <= 12; index++ {
 		b := s.NewBatch()
 		for j := range uint64(120) {
-			b.Space(id(index%3+1), 0).Set(Node, AppendID(nil, j*index), fmt.Appendf(nil, "%d of %d, and some more text", j, index))
+			b.Space(id(index%3+1), 0).Set(Node, appendID(nil, j*index), fmt.Appendf(nil, "%d of %d, and some more text", j, index))
 		}
-		b.Space(id(3), 0).Delete(Node, AppendID(nil, index))
+		b.Space(id(3), 0).Delete(Node, appendID(nil, index))
 		if index == 7 {
 			b.DropTenant(id(2))
 		}
@@ -172,7 +172,7 @@ func TestStore_CompactionFindsDamage(t *testing.T) {
 	write := func() {
 		index, _ := s.Applied()
 		b := s.NewBatch()
-		b.Space(id(1), 0).Set(Node, AppendID(nil, index*7919%5000), make([]byte, 2000))
+		b.Space(id(1), 0).Set(Node, appendID(nil, index*7919%5000), make([]byte, 2000))
 		if err := errors.Join(b.Commit(index+1, 1), s.Flush()); err != nil {
 			t.Fatal(err)
 		}

@@ -85,11 +85,11 @@ func spacePrefix(t tenancy.ID, db tenancy.DatabaseID) [spacePrefixSize]byte {
 	return p
 }
 
-// AppendID appends the key suffix of a node or relationship: its id in big endian, so that keys sort by id.
-func AppendID(dst []byte, id uint64) []byte { return recordkey.AppendID(dst, id) }
+// appendID appends the key suffix of a node or relationship: its id in big endian, so that keys sort by id.
+func appendID(dst []byte, id uint64) []byte { return recordkey.AppendID(dst, id) }
 
-// DecodeID decodes the result of AppendID.
-func DecodeID(suffix []byte) (uint64, error) { return recordkey.DecodeID(suffix) }
+// decodeID decodes the result of appendID.
+func decodeID(suffix []byte) (uint64, error) { return recordkey.DecodeID(suffix) }
 
 // DecodedKey is a complete key split into its parts, for tests and tools that read a store from outside.
 type DecodedKey struct {

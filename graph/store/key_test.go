@@ -19,11 +19,11 @@ func TestKey_Golden(t *testing.T) {
 	keys := map[string][]byte{
 		"applied":                 systemKey(systemApplied, nil),
 		"format":                  systemKey(systemFormat, nil),
-		"tenant-7":                systemKey(Tenants, AppendID(nil, 7)),
-		"node-5-of-tenant-1":      Space{prefix: spacePrefix(id(1), 0)}.key(Node, AppendID(nil, 5)),
-		"relationship-258-of-t77": Space{prefix: spacePrefix(id(77), 3)}.key(Relationship, AppendID(nil, 258)),
+		"tenant-7":                systemKey(Tenants, appendID(nil, 7)),
+		"node-5-of-tenant-1":      Space{prefix: spacePrefix(id(1), 0)}.key(Node, appendID(nil, 5)),
+		"relationship-258-of-t77": Space{prefix: spacePrefix(id(77), 3)}.key(Relationship, appendID(nil, 258)),
 		"name-of-the-last-tenant": Space{prefix: spacePrefix(id(1<<64-1), 1<<32-1)}.key(Name, []byte{0, 0, 0, 0, 9}),
-		"schema":                  Space{prefix: spacePrefix(id(1), 0)}.key(Schema, AppendID(nil, 1)),
+		"schema":                  Space{prefix: spacePrefix(id(1), 0)}.key(Schema, appendID(nil, 1)),
 		"meta":                    Space{prefix: spacePrefix(id(1), 0)}.key(Meta, nil),
 	}
 	lines := strings.Split(strings.TrimSpace(string(raw)), "\n")
@@ -48,8 +48,8 @@ func TestAfter(t *testing.T) {
 
 // FuzzKeyDecode: no input may cause a panic, and a decoded key must encode to the same bytes.
 func FuzzKeyDecode(f *testing.F) {
-	f.Add(systemKey(Tenants, AppendID(nil, 7)))
-	f.Add(Space{prefix: spacePrefix(id(1), 2)}.key(Node, AppendID(nil, 5)))
+	f.Add(systemKey(Tenants, appendID(nil, 7)))
+	f.Add(Space{prefix: spacePrefix(id(1), 2)}.key(Node, appendID(nil, 5)))
 	f.Add([]byte{partTenant})
 	f.Fuzz(func(t *testing.T, key []byte) {
 		d, err := DecodeKey(key)

@@ -115,7 +115,7 @@ func (sp Space) scanView(kind Kind, from []byte, fn func(suffix, value []byte) e
 	for _, prefix := range prefixes {
 		end := after(prefix)
 		if first, bounded := sp.view.Until.of(kind); bounded {
-			end = AppendID(bytes.Clone(prefix), first)
+			end = appendID(bytes.Clone(prefix), first)
 		}
 		it, err := sp.from.(reader).NewIter(&pebble.IterOptions{LowerBound: append(bytes.Clone(prefix), from...), UpperBound: end})
 		if err != nil {
@@ -216,7 +216,7 @@ func (w LayerWriter) Drop() {
 	s.batch.deleteRange(s.key(layered, binary.BigEndian.AppendUint32(nil, w.layer)))
 	for _, kind := range entityKinds {
 		first, _ := w.from.of(kind)
-		s.batch.deleteBetween(s.key(kind, AppendID(nil, first)), after(s.key(kind, nil)))
+		s.batch.deleteBetween(s.key(kind, appendID(nil, first)), after(s.key(kind, nil)))
 	}
 }
 

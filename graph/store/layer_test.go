@@ -41,13 +41,13 @@ func TestLayer_IsSeenWhenItTakesEffect(t *testing.T) {
 			for range rapid.IntRange(1, 5).Draw(t, "writes") {
 				id := rapid.Uint64Range(0, next).Draw(t, "id")
 				if id < next && rapid.IntRange(0, 2).Draw(t, "delete") == 0 {
-					w.Delete(Node, AppendID(nil, id))
+					w.Delete(Node, appendID(nil, id))
 					delete(into, id)
 					continue
 				}
 				next = max(next, id+1)
 				into[id] = fmt.Sprint(index, len(into))
-				w.Set(Node, AppendID(nil, id), []byte(into[id]))
+				w.Set(Node, appendID(nil, id), []byte(into[id]))
 			}
 		}
 		for range rapid.IntRange(1, 25).Draw(t, "steps") {
@@ -108,7 +108,7 @@ func check(t *rapid.T, s *Store, tenant tenancy.ID, v *View, want map[uint64]str
 		if v.Until != nil && id >= v.Until.Nodes {
 			break // not visible to any reader
 		}
-		value, found, err := space.Read(Node, AppendID(nil, id))
+		value, found, err := space.Read(Node, appendID(nil, id))
 		if there, ok := want[id]; err != nil || found != ok || string(value) != there {
 			t.Fatalf("id %d: got %q %v, want %q %v (%v)", id, value, found, there, ok, err)
 		}

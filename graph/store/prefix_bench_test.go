@@ -94,7 +94,7 @@ func fill(b *testing.B, db *pebble.DB, prefix []byte, from uint64) {
 	b.Helper()
 	batch := db.NewBatch()
 	for at := from; at < from+recordsOfApply; at++ {
-		if err := batch.Set(AppendID(append(make([]byte, 0, len(prefix)+8), prefix...), at), recordBytes, nil); err != nil {
+		if err := batch.Set(appendID(append(make([]byte, 0, len(prefix)+8), prefix...), at), recordBytes, nil); err != nil {
 			b.Fatal(err)
 		}
 	}

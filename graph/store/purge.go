@@ -253,7 +253,7 @@ func (l *Live) Tidy(o Options) (dir string, applied uint64, err error) {
 		return "", 0, err
 	}
 	dir = l.path(name)
-	if applied, _, err = PeekApplied(dir, o); err != nil {
+	if applied, _, err = peekApplied(dir, o); err != nil {
 		return "", 0, err
 	}
 	names, err := l.fs.List(dir)

@@ -60,12 +60,12 @@ func (a *ageing) set(tenant, node uint64, sizeBytes int) {
 		value[21+i] = 'a' + value[21+i]%26
 	}
 	value[20], a.live[[2]uint64{tenant, node}] = '<', value
-	a.commit(func(b *Batch) { b.Space(id(tenant), 1).Set(Node, AppendID(nil, node), value) })
+	a.commit(func(b *Batch) { b.Space(id(tenant), 1).Set(Node, appendID(nil, node), value) })
 }
 
 func (a *ageing) delete(tenant, node uint64) {
 	delete(a.live, [2]uint64{tenant, node})
-	a.commit(func(b *Batch) { b.Space(id(tenant), 1).Delete(Node, AppendID(nil, node)) })
+	a.commit(func(b *Batch) { b.Space(id(tenant), 1).Delete(Node, appendID(nil, node)) })
 }
 
 func (a *ageing) drop(tenant uint64) {
@@ -93,7 +93,7 @@ func (a *ageing) wantExact() {
 	marks := map[string]bool{}
 	for tenant := uint64(1); tenant <= 3; tenant++ {
 		a.must(a.Space(id(tenant), 1).Scan(Node, nil, func(suffix, value []byte) error {
-			node, err := DecodeID(suffix)
+			node, err := decodeID(suffix)
 			if marks[string(value[20:33])] = true; !bytes.Equal(value, a.live[[2]uint64{tenant, node}]) {
 				return fmt.Errorf("node %d of tenant %d differs from the model", node, tenant)
 			}

@@ -61,14 +61,14 @@ func (s *Store) Link(dir string) (index, term uint64, err error) {
 	if err := dbOf(s).Checkpoint(dir); err != nil {
 		return 0, 0, fmt.Errorf("into %s: %w", dir, failure("checkpoint", err))
 	}
-	if index, term, err = PeekApplied(dir, Options{fs: s.fs}); err != nil {
+	if index, term, err = peekApplied(dir, Options{fs: s.fs}); err != nil {
 		return 0, 0, err
 	}
 	return index, term, Files{s.fs}.SyncDir(dir) // Pebble has created its lock file, which a snapshot lists with the others
 }
 
-// PeekApplied reads the applied position of a closed store without changing it.
-func PeekApplied(dir string, o Options) (index, term uint64, err error) {
+// peekApplied reads the applied position of a closed store without changing it.
+func peekApplied(dir string, o Options) (index, term uint64, err error) {
 	if err := checkFiles(o.fileSystem(), dir); err != nil {
 		return 0, 0, fmt.Errorf("inspect the store in %s: %w", dir, err)
 	}

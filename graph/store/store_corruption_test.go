@@ -15,7 +15,7 @@ func TestStore_FlippedByteIsErrCorrupt(t *testing.T) {
 	s := openOn(t, fs, "/s")
 	b := s.NewBatch()
 	for j := range uint64(3000) {
-		b.Space(id(1), 1).Set(Node, AppendID(nil, j), fmt.Appendf(nil, "%d-%d-some value that is not too short", j, j*7919))
+		b.Space(id(1), 1).Set(Node, appendID(nil, j), fmt.Appendf(nil, "%d-%d-some value that is not too short", j, j*7919))
 	}
 	if err := errors.Join(b.Commit(1, 1), s.Close()); err != nil {
 		t.Fatal(err)

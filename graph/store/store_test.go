@@ -51,7 +51,7 @@ func TestStore_CommitsPositionWithData(t *testing.T) {
 		t.Fatalf("a new store is at index %d, term %d; want 0, 0", index, term)
 	}
 	b := s.NewBatch()
-	b.Space(id(1), 0).Set(Node, AppendID(nil, 5), []byte("five"))
+	b.Space(id(1), 0).Set(Node, appendID(nil, 5), []byte("five"))
 	if err := b.Commit(7, 2); err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func TestStore_CommitsPositionWithData(t *testing.T) {
 	if index, term := s.Applied(); index != 7 || term != 2 {
 		t.Fatalf("reopened at index %d, term %d; want 7, 2", index, term)
 	}
-	if got, found, err := s.Space(id(1), 0).Read(Node, AppendID(nil, 5)); err != nil || !found || string(got) != "five" {
+	if got, found, err := s.Space(id(1), 0).Read(Node, appendID(nil, 5)); err != nil || !found || string(got) != "five" {
 		t.Fatalf("got %q, %v, %v; want \"five\"", got, found, err)
 	}
 }
@@ -248,9 +248,9 @@ func TestCrash_LeavesAnOrderedPrefix(t *testing.T) {
 		for index := uint64(1); index <= last; index++ {
 			b := s.NewBatch()
 			for part := range uint64(3) {
-				b.Space(id(part+1), 0).Set(Node, AppendID(nil, index), make([]byte, rapid.IntRange(0, 4_000).Draw(t, "size")))
+				b.Space(id(part+1), 0).Set(Node, appendID(nil, index), make([]byte, rapid.IntRange(0, 4_000).Draw(t, "size")))
 			}
-			b.Space(id(1), 0).Set(Meta, nil, AppendID(nil, index))
+			b.Space(id(1), 0).Set(Meta, nil, appendID(nil, index))
 			if err := b.Commit(index, 1); err != nil {
 				t.Fatal(err)
 			}
@@ -272,7 +272,7 @@ func TestCrash_LeavesAnOrderedPrefix(t *testing.T) {
 			}
 		}
 		meta, found, err := crashed.Space(id(1), 0).Read(Meta, nil)
-		if err != nil || found != (applied > 0) || found && !bytes.Equal(meta, AppendID(nil, applied)) {
+		if err != nil || found != (applied > 0) || found && !bytes.Equal(meta, appendID(nil, applied)) {
 			t.Fatalf("meta %x at applied %d (%v)", meta, applied, err)
 		}
 		if err := s.Close(); err != nil {
@@ -294,7 +294,7 @@ func TestCheckpoint_HasTheSameContent(t *testing.T) {
 	defer s.Close()
 	for index := uint64(1); index <= 50; index++ {
 		b := s.NewBatch()
-		b.Space(id(index%3+1), 0).Set(Node, AppendID(nil, index), make([]byte, 1000))
+		b.Space(id(index%3+1), 0).Set(Node, appendID(nil, index), make([]byte, 1000))
 		if err := b.Commit(index, 4); err != nil {
 			t.Fatal(err)
 		}
@@ -398,7 +398,7 @@ func TestStore_ReportsAFullDisk(t *testing.T) {
 	full.Store(true)
 	for index := uint64(1); len(told) == 0 && index < 1000; index++ {
 		b := s.NewBatch()
-		b.Space(id(1), 0).Set(Node, AppendID(nil, index), make([]byte, 4<<10))
+		b.Space(id(1), 0).Set(Node, appendID(nil, index), make([]byte, 4<<10))
 		if err := b.Commit(index, 1); err != nil {
 			t.Fatal(err)
 		}

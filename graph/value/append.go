@@ -24,8 +24,8 @@ func grown[T any](list []T) []T {
 	return longer
 }
 
-// Clone copies a list that may be long.
-func Clone[T any](list []T) []T {
+// clone copies a list that may be long.
+func clone[T any](list []T) []T {
 	copied := make([]T, len(list))
 	moveAll(copied, list)
 	return copied

@@ -11,8 +11,8 @@ func Component(v Value, name string) (Value, bool) {
 	return exactComponent(v, componentName(name))
 }
 
-// TemporalComponent is Component for dates and times.
-func TemporalComponent(v Value, name string) (Value, bool) {
+// temporalComponent is Component for dates and times.
+func temporalComponent(v Value, name string) (Value, bool) {
 	if !isTemporal(v.kind) {
 		return Null, false
 	}

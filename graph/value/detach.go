@@ -9,18 +9,18 @@ func (v Value) Detach() Value {
 	case KindString:
 		return String(JoinText([]string{v.Str()}))
 	case KindBytes:
-		return Bytes(Clone(v.Bytes()))
+		return Bytes(clone(v.Bytes()))
 	case KindList:
 		if p := v.Packed(); p != nil {
-			return PackedFloats(Clone(p)).list()
+			return PackedFloats(clone(p)).list()
 		}
 		return List(detachAll(v.List()))
 	case KindMap:
 		return MapOf(v.Map().detach())
 	case KindPath:
-		return PathOf(&Path{Clone(v.Path().Nodes), Clone(v.Path().Relationships)})
+		return PathOf(&Path{clone(v.Path().Nodes), clone(v.Path().Relationships)})
 	case KindVector:
-		return VectorOf(&Vector{Clone(v.Vector().coordinates), v.Vector().typ})
+		return VectorOf(&Vector{clone(v.Vector().coordinates), v.Vector().typ})
 	case KindDateTime:
 		t := v.DateTime()
 		t.Zone = strings.Clone(t.Zone)

@@ -1,8 +1,8 @@
 package value
 
-// AddDuration adds a duration to a temporal value: first months, then days, then seconds. For a date, only whole days
+// addDuration adds a duration to a temporal value: first months, then days, then seconds. For a date, only whole days
 // of the seconds count. For a time of day, only the seconds count, modulo 24 hours.
-func AddDuration(v Value, d Duration) (Value, error) {
+func addDuration(v Value, d Duration) (Value, error) {
 	switch v.kind {
 	case KindDate:
 		days, err := moveDay(v.Date().EpochDays, d.Months, d.Days)
@@ -40,9 +40,9 @@ func addTemporal(a, b Value) (Value, error) {
 		sum, err := a.Duration().plus(b.Duration())
 		return DurationOf(sum), err
 	case b.kind == KindDuration && isTemporal(a.kind):
-		return AddDuration(a, b.Duration())
+		return addDuration(a, b.Duration())
 	case a.kind == KindDuration && isTemporal(b.kind):
-		return AddDuration(b, a.Duration())
+		return addDuration(b, a.Duration())
 	}
 	return Null, &OperandError{"+", a.kind, b.kind}
 }

@@ -4,10 +4,10 @@ import "strconv"
 
 // FormatTemporal is toString() for a temporal value or a duration, "" for other kinds. Times have their seconds, as RFC 3339
 // requires.
-func FormatTemporal(v Value) string { return string(AppendTemporal(nil, v)) }
+func FormatTemporal(v Value) string { return string(appendTemporal(nil, v)) }
 
-// AppendTemporal appends the result of FormatTemporal.
-func AppendTemporal(dst []byte, v Value) []byte {
+// appendTemporal appends the result of FormatTemporal.
+func appendTemporal(dst []byte, v Value) []byte {
 	switch v.kind {
 	case KindDate:
 		return appendDate(dst, v.Date().EpochDays)

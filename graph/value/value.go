@@ -144,7 +144,7 @@ func (v Value) Slice(from, to int) Value {
 	if v.Packed() != nil {
 		return v.Part(from, to).Detach()
 	}
-	return List(Clone(v.List()[from:to]))
+	return List(clone(v.List()[from:to]))
 }
 
 // MapOf returns a map value. Nil is the empty map.

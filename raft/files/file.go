@@ -45,7 +45,7 @@ func (f *File) WriteAt(data []byte, offset int64) (int, error) {
 
 // Allocate allocates disk space for a part of the file, which then reads as zeros.
 func (f *File) Allocate(from, to int64) error {
-	return f.system.Do(f.call(Allocate, from, max(0, to-from)), func() error { return AllocateFile(f.handle, from, to) })
+	return f.system.Do(f.call(Allocate, from, max(0, to-from)), func() error { return allocateFile(f.handle, from, to) })
 }
 
 // Truncate changes the size of the file.

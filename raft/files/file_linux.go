@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// AllocateFile is File.Allocate for a file of package os.
-func AllocateFile(file *os.File, from, to int64) error {
+// allocateFile is File.Allocate for a file of package os.
+func allocateFile(file *os.File, from, to int64) error {
 	if from >= to {
 		return nil
 	}

@@ -2,7 +2,7 @@ package logstore
 
 import "github.com/hivellm/nexus/raft/files"
 
-// Space returns how many bytes a process may still write to the disk of a directory, and that plus what is in use.
-func Space(directory string) (freeBytes, totalBytes uint64, err error) {
+// space returns how many bytes a process may still write to the disk of a directory, and that plus what is in use.
+func space(directory string) (freeBytes, totalBytes uint64, err error) {
 	return files.System{}.Space(directory)
 }

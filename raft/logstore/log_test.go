@@ -151,10 +151,10 @@ func TestOpen_ExplainsFailures(t *testing.T) {
 }
 
 func TestFree_ReturnsSpaceOrAnError(t *testing.T) {
-	if free, _, err := Space(t.TempDir()); err != nil || free == 0 {
+	if free, _, err := space(t.TempDir()); err != nil || free == 0 {
 		t.Errorf("%d bytes free, error %v; want more than 0", free, err)
 	}
-	if _, _, err := Space(filepath.Join(t.TempDir(), "nowhere")); err == nil {
+	if _, _, err := space(filepath.Join(t.TempDir(), "nowhere")); err == nil {
 		t.Error("no error for a directory that does not exist")
 	}
 }

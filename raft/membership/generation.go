@@ -92,8 +92,8 @@ type GenerationRegister struct {
 	stored   record // written under changing and mu; Seen is replaced, never changed
 }
 
-// OpenGenerationRegister takes what is stored under GenerationKey, nil for nothing. Its error may be a verdict.
-func OpenGenerationRegister(store GenerationStore, encoded []byte, nodeID, address string) (*GenerationRegister, error) {
+// openGenerationRegister takes what is stored under GenerationKey, nil for nothing. Its error may be a verdict.
+func openGenerationRegister(store GenerationStore, encoded []byte, nodeID, address string) (*GenerationRegister, error) {
 	r := &GenerationRegister{store: store, nodeID: nodeID, changing: make(chan struct{}, 1), stored: record{Seen: map[string]GenerationMark{}}}
 	if len(encoded) > 0 {
 		if err := json.Unmarshal(encoded, &r.stored); err != nil {

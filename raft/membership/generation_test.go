@@ -17,7 +17,7 @@ func nobody(string) bool { return false }
 
 func start(t *testing.T, f *folder, id string) *GenerationRegister {
 	t.Helper()
-	r, err := OpenGenerationRegister(f, f.stored, id, "")
+	r, err := openGenerationRegister(f, f.stored, id, "")
 	if err := errors.Join(err, r.Advance(nobody)); err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestMeet_TellsAnOlderCopy(t *testing.T) {
 			if !errors.Is(ofNode, c.ofNode) || !errors.Is(ofWitness, c.ofWitness) {
 				t.Errorf("the node: %v; the witness: %v", ofNode, ofWitness)
 			}
-			if _, err := OpenGenerationRegister(&own, own.stored, "n", ""); !errors.Is(err, c.ofNode) {
+			if _, err := openGenerationRegister(&own, own.stored, "n", ""); !errors.Is(err, c.ofNode) {
 				t.Errorf("the node's next start: %v", err)
 			}
 		})

@@ -76,7 +76,7 @@ func (g *Greeter) Start(hadState bool) (err error) {
 	}
 	g.hadState = hadState
 	stored, _ := g.store.Get([]byte(GenerationKey)) // usually not found; an unreadable log fails elsewhere
-	if g.generations, err = OpenGenerationRegister(g.store, stored, g.config.NodeID, g.peers.Advertise()); err != nil {
+	if g.generations, err = openGenerationRegister(g.store, stored, g.config.NodeID, g.peers.Advertise()); err != nil {
 		return g.directoryError(err)
 	}
 	g.peers.HandleCall(protocol.MethodGreet, tenancy.PermissionPeerBootstrap, g.serveGreeting)

@@ -113,10 +113,10 @@ func (n *Network) StartGossip() error {
 	return nil
 }
 
-// NewTransport returns a transport for one Raft instance, and fills in the fields of c that concern the peer port, which must be open.
+// newTransport returns a transport for one Raft instance, and fills in the fields of c that concern the peer port, which must be open.
 func (n *Network) NewTransport(c TransportConfig) *Transport {
 	c.Listener, c.Client, c.Advertise, c.Resolve = n.listener, n.client, n.advertise, n.Address
-	return NewTransport(c)
+	return newTransport(c)
 }
 
 // Listener returns the listener of the peer port, or nil without one.

@@ -59,8 +59,8 @@ type Transport struct {
 	serving  sync.RWMutex // read-locked while a heartbeat is handled outside of the main goroutine
 }
 
-// NewTransport returns a transport that accepts connections at once. The caller must close it or shut it down.
-func NewTransport(c TransportConfig) *Transport {
+// newTransport returns a transport that accepts connections at once. The caller must close it or shut it down.
+func newTransport(c TransportConfig) *Transport {
 	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
 	t.claim, t.logger = c.Claim, c.Logger
 	t.commits = commitRelay{learned: make(chan struct{}, 1), received: c.Received}

@@ -39,8 +39,8 @@ type Allowance struct {
 // forever is the expiry time of something that never expires.
 const forever = int64(math.MaxInt64)
 
-// Unlimited returns the allowance of a tenant without a rate limit.
-func Unlimited() Allowance { return Allowance{unlimited: true, ends: forever} }
+// unlimited returns the allowance of a tenant without a rate limit.
+func unlimited() Allowance { return Allowance{unlimited: true, ends: forever} }
 
 // AllowanceOf returns an allowance of minShare plus share until the time ends, and of minShare alone afterwards. If
 // share is zero, the allowance never expires.

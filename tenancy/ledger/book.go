@@ -137,9 +137,9 @@ func (m Month) overLimit(limits tenancy.Limits) bool {
 	return !limits.RequestsPerMonth.Allows(used.Requests) || !limits.WritesPerMonth.Allows(used.Writes)
 }
 
-// GrantSize returns how much of the remaining quota one of N nodes is granted at a time: left/(4N), but at least
+// grantSize returns how much of the remaining quota one of N nodes is granted at a time: left/(4N), but at least
 // limit/(1000N) and at most left. Grants thus get smaller as the quota runs out, down to a lower bound.
-func GrantSize(left, limit, nodes uint64) uint64 {
+func grantSize(left, limit, nodes uint64) uint64 {
 	nodes = max(nodes, 1)
 	thousandth := max(1, limit/1000)
 	least := (thousandth + nodes - 1) / nodes

@@ -108,7 +108,7 @@ func (h *Holding) rates(cluster *Cluster, book *Book, node Node) {
 	}
 	h.Floor, h.FloorSeq = cluster.minShareOf(book, &node, h.Whole), book.Floor.Seq
 	if h.EverShared = book.Floor.Seq != 0; len(book.Shares) == 0 {
-		h.Local = LocalSizeOf(h.Whole, h.Nodes)
+		h.Local = localSizeOf(h.Whole, h.Nodes)
 		return
 	}
 	share, ok := book.Share(node.Number)

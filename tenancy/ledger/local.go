@@ -20,9 +20,9 @@ type LocalSize struct {
 	ReturnNs int64
 }
 
-// LocalSizeOf returns the local tokens that each of N nodes gets: 1/(2N) of the rate and of the burst, but no more than
+// localSizeOf returns the local tokens that each of N nodes gets: 1/(2N) of the rate and of the burst, but no more than
 // MaxLocalTokens or than refill within localGrace. A tenant with a burst below 2N, or with a very low rate, gets none.
-func LocalSizeOf(bucket Rate, nodes uint64) LocalSize {
+func localSizeOf(bucket Rate, nodes uint64) LocalSize {
 	part := localRate(bucket, nodes)
 	if part.Burst == 0 {
 		return LocalSize{}

@@ -43,7 +43,7 @@ func TestLocalSizeOf_IsAtMostHalfOfTheBucket(t *testing.T) {
 		{0, 20, 3, LocalSize{}},
 	} {
 		bucket, _ := RateOf(limitsOf(tenancy.LimitOf(c.rate), tenancy.LimitOf(c.burst), tenancy.NoLimit(), tenancy.NoLimit()))
-		if got := LocalSizeOf(bucket, c.nodes); got != c.want {
+		if got := localSizeOf(bucket, c.nodes); got != c.want {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}

@@ -101,7 +101,7 @@ func (p *Planner) grantAsked(g *grantPlan, e reportedEntry, now int64) {
 		if !asked || !limited {
 			return 0
 		}
-		slice := min(GrantSize(left, number, g.cluster.Size()), MaxBalance/2)
+		slice := min(grantSize(left, number, g.cluster.Size()), MaxBalance/2)
 		if p.holders.enabled {
 			slice = min(slice, max(1, standby, min(e.Demand, MaxBalance)*grantSeconds))
 		}

@@ -93,16 +93,16 @@ func TestAllowance_Wait(t *testing.T) {
 	if wait := a.Wait(a.pace.Empty(0), 0); wait != 10_000_000 {
 		t.Errorf("an empty bucket: got a wait of %d ns, want 10 ms", wait)
 	}
-	if wait := Unlimited().Wait(0, 0); wait != 0 {
+	if wait := unlimited().Wait(0, 0); wait != 0 {
 		t.Errorf("no limit: got a wait of %d ns, want none", wait)
 	}
 	if wait := AllowanceOf(Rate{}, Rate{}, 0).Wait(0, 0); wait != math.MaxInt64 {
 		t.Errorf("a rate of 0: got a wait of %d ns, want for ever", wait)
 	}
-	if next := a.Replace(5, 9, Unlimited(), 0); next != 0 {
+	if next := a.Replace(5, 9, unlimited(), 0); next != 0 {
 		t.Errorf("changed to no limit: got bucket %d, want 0", next)
 	}
-	if next := Unlimited().Replace(0, 9, a, 7); a.pace.level(next, 9) != 0 {
+	if next := unlimited().Replace(0, 9, a, 7); a.pace.level(next, 9) != 0 {
 		t.Errorf("changed from no limit: got bucket %d, want it empty", next)
 	}
 }

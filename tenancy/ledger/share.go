@@ -49,9 +49,9 @@ func RateOf(limits tenancy.Limits) (Rate, bool) {
 	return Rate{PerSecond: min(perSecond, MaxRate) * Micro, Burst: min(burst, MaxBurst)}, true
 }
 
-// MinShareOf returns the minimum share: the part of a rate limit that each of N nodes may use without a lease (R31). It
+// minShareOf returns the minimum share: the part of a rate limit that each of N nodes may use without a lease (R31). It
 // is rate/(20N), with a burst of 1 if the tenant's burst is at least 2N and of 0 otherwise.
-func MinShareOf(bucket Rate, nodes uint64) Rate {
+func minShareOf(bucket Rate, nodes uint64) Rate {
 	nodes = max(nodes, 1)
 	minShare := Rate{PerSecond: bucket.PerSecond / (20 * nodes)}
 	if bucket.Burst >= 2*nodes {
@@ -62,7 +62,7 @@ func MinShareOf(bucket Rate, nodes uint64) Rate {
 
 // MinShare is the per-node minimum share of a rate limit that was reserved when the tenant's shares were last
 // validated. It changes only together with the shares, so that it stays reserved for every node. If a book has none,
-// [MinShareOf] applies.
+// [minShareOf] applies.
 type MinShare struct {
 	Rate
 	// Seq is the tick that reserved this minimum share for all nodes that existed then, or 0 if no tick has.
@@ -110,7 +110,7 @@ func (c *Cluster) minShareOf(b *Book, node *Node, bucket Rate) Rate {
 	if node.FlooredSeq == 0 || node.Departed {
 		return Rate{}
 	}
-	minShare := MinShareOf(bucket, c.Size())
+	minShare := minShareOf(bucket, c.Size())
 	if b.Floor.Seq == 0 {
 		return minShare
 	}
@@ -136,7 +136,7 @@ func (c *Cluster) totalMinShares(bucket, minShare Rate) Rate {
 	nodes := c.Size()
 	sum := Rate{minShare.PerSecond * nodes, minShare.Burst * nodes}
 	if before := nodes - c.joiningNodes(); before != nodes && before != 0 {
-		old := MinShareOf(bucket, before)
+		old := minShareOf(bucket, before)
 		sum = sum.max(Rate{old.PerSecond * before, old.Burst * before})
 	}
 	return sum
@@ -161,7 +161,7 @@ func (c *Cluster) Free(b *Book, bucket Rate) Rate {
 // effectiveMinShare returns the minimum share to assume when shares are validated. It is the one that follows from the
 // current limit, if that fits beside the shares in force; otherwise it is capped at the one reserved earlier.
 func (c *Cluster) effectiveMinShare(b *Book, bucket Rate) Rate {
-	minShare := MinShareOf(bucket, c.Size())
+	minShare := minShareOf(bucket, c.Size())
 	if c.reserved(b, bucket, minShare).within(bucket) {
 		return minShare
 	}

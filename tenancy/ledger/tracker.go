@@ -96,7 +96,7 @@ func (s *Tracker) Allowance(h Holding, clock *Clock, now int64) (next Allowance,
 	if !h.Limited {
 		changed = !s.initialized || !s.unlimited
 		s.initialized, s.unlimited, s.shareSeq = true, true, 0
-		return Unlimited(), 0, changed
+		return unlimited(), 0, changed
 	}
 	share, seq := h.Share, h.ShareSeq
 	if seq == s.releasedSeq {

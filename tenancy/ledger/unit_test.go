@@ -15,7 +15,7 @@ func TestGrantSize(t *testing.T) {
 		{5000, 5000, 3, 416}, {24, 5000, 3, 2}, {1, 5000, 3, 1}, {0, 5000, 3, 0}, {100, 100, 3, 8}, {3, 100, 3, 1},
 		{10_000_000, 10_000_000, 3, 833_333}, {10_000, 10_000_000, 3, 3334}, {7, 7, 0, 1}, {100_000, 100_000, 1, 25_000},
 	} {
-		if got := GrantSize(c.left, c.limit, c.nodes); got != c.want {
+		if got := grantSize(c.left, c.limit, c.nodes); got != c.want {
 			t.Errorf("GrantSize(%d, %d, %d) = %d, want %d", c.left, c.limit, c.nodes, got, c.want)
 		}
 	}
@@ -79,10 +79,10 @@ func TestRateOf(t *testing.T) {
 }
 
 func TestMinShareOf(t *testing.T) {
-	if got := MinShareOf(Rate{100_000_000, 200}, 3); got != (Rate{1_666_666, 1}) {
+	if got := minShareOf(Rate{100_000_000, 200}, 3); got != (Rate{1_666_666, 1}) {
 		t.Errorf("got %+v, want a sixtieth of the rate and burst 1", got)
 	}
-	if got := MinShareOf(Rate{100_000_000, 5}, 3); got.Burst != 0 {
+	if got := minShareOf(Rate{100_000_000, 5}, 3); got.Burst != 0 {
 		t.Errorf("got %+v, want burst 0 for a small bucket", got)
 	}
 }
@@ -161,7 +161,7 @@ func TestAllowance_ExpiresToItsMinShare(t *testing.T) {
 	if _, verdict := a.Admit(BucketClosed, 20*second); verdict != BucketReplaced {
 		t.Fatalf("a closed bucket: got verdict %v, want BucketReplaced", verdict)
 	}
-	if b, verdict := Unlimited().Admit(7, 0); verdict != Admitted || b != 7 {
+	if b, verdict := unlimited().Admit(7, 0); verdict != Admitted || b != 7 {
 		t.Fatalf("without a limit: got verdict %v and bucket %d, want Admitted and no change", verdict, b)
 	}
 }

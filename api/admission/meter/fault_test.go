@@ -391,7 +391,7 @@ func TestFile_FailedCreateLeavesNoFile(t *testing.T) {
 }
 
 func TestLeader_RejectsInvalidReports(t *testing.T) {
-	leader := NewLeader(LeaderConfig{})
+	leader := newLeader(LeaderConfig{})
 	raw, err := ledger.EncodeReport(&ledger.Report{Node: "n1", Incarnation: 1, Seq: 1})
 	if err != nil {
 		t.Fatal(err)

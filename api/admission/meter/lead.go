@@ -42,8 +42,8 @@ type Leader struct {
 	planner *ledger.Planner // guarded by mu; nil while this node is not the leader
 }
 
-// NewLeader returns a Leader, which is inactive until Lead is called.
-func NewLeader(c LeaderConfig) *Leader {
+// newLeader returns a Leader, which is inactive until Lead is called.
+func newLeader(c LeaderConfig) *Leader {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}

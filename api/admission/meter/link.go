@@ -64,11 +64,11 @@ type Link struct {
 func Connect(c LinkConfig) (l *Link, err error) {
 	l = &Link{config: c, changed: make(chan struct{}, 1)}
 	view := func() View { return c.Machine.Ledger() }
-	l.Ledger = NewLeader(LeaderConfig{
+	l.Ledger = newLeader(LeaderConfig{
 		View: view, Propose: l.propose, Words: l.consentTransport(), Recalls: RecallTransport{Send: l.recall},
 		MaxStaleness: c.MaxStaleness, Logger: c.Logger,
 	})
-	l.Meter, err = Open(Config{
+	l.Meter, err = open(Config{
 		Dir: c.Dir, Files: c.Files, Node: c.Node.Self().ID, Cluster: c.Cluster, View: view, News: l.changed, Report: l.report, Borrow: l.borrow,
 		Changes:   func() (View, []tenancy.ID, bool) { return c.Machine.LedgerFeed().Changes() },
 		Standby:   StandbyConfig{Renew: l.renewLocal},

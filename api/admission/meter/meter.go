@@ -115,9 +115,9 @@ type Meter struct {
 // counts holds the meter's metrics. visits counts how often the control path has examined a tenant.
 type counts struct{ visits, reports, failed, rateRefused, periodRefused atomic.Uint64 }
 
-// Open starts a Meter: it reads the spending files of this node's earlier processes, creates the file for this process
+// open starts a Meter: it reads the spending files of this node's earlier processes, creates the file for this process
 // and starts the background goroutines.
-func Open(c Config) (*Meter, error) {
+func open(c Config) (*Meter, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}

@@ -207,7 +207,7 @@ func (r *rig) leadAt(self string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	r.endTerm = cancel
 	r.terms++
-	term, next := r.terms, NewLeader(c)
+	term, next := r.terms, newLeader(c)
 	r.mu.Lock()
 	r.self, r.current = self, next
 	r.mu.Unlock()
@@ -327,7 +327,7 @@ func (n *node) reopen() error {
 	if n.rig.standby {
 		standby.Renew = n.renewLocal
 	}
-	m, err := Open(Config{
+	m, err := open(Config{
 		Borrow: borrow, Changes: n.changes, Standby: standby,
 		Dir: filepath.Join(n.rig.dir, n.id), Node: n.id, Cluster: "c", View: n.rig.view, News: n.news, HasLeader: n.rig.hasLeader,
 		Draining: func() bool { return n.isSet(&n.draining) }, NowMs: func() int64 { return time.Now().UnixMilli() },

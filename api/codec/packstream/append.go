@@ -32,8 +32,8 @@ const (
 	markMap8    = 0xD8
 )
 
-// AppendNull appends null.
-func AppendNull(dst []byte) []byte { return append(dst, markNull) }
+// appendNull appends null.
+func appendNull(dst []byte) []byte { return append(dst, markNull) }
 
 // AppendBool appends a boolean.
 func AppendBool(dst []byte, b bool) []byte {
@@ -68,8 +68,8 @@ func AppendString(dst []byte, s string) []byte {
 	return append(appendSize(dst, tinyString, markString8, len(s)), s...)
 }
 
-// AppendBytes appends a byte array.
-func AppendBytes(dst, b []byte) []byte { return append(appendLong(dst, markBytes8, len(b)), b...) }
+// appendBytes appends a byte array.
+func appendBytes(dst, b []byte) []byte { return append(appendLong(dst, markBytes8, len(b)), b...) }
 
 // AppendListSize begins a list of n values.
 func AppendListSize(dst []byte, n int) []byte { return appendSize(dst, tinyList, markList8, n) }

@@ -60,10 +60,10 @@ func TestReader_RefusesWhatNoPropertyCanBe(t *testing.T) {
 		"a node":                AppendMapSize(AppendListSize(AppendInt(AppendStruct(nil, TagNode, 3), 1), 0), 0),
 		"a far date":            AppendInt(AppendStruct(nil, tagDate, 1), math.MaxInt64),
 		"an unknown zone":       AppendString(AppendInt(AppendInt(AppendStruct(nil, tagDateTimeZone, 3), 1), 1), "Mars/Base"),
-		"a vector of nothing":   AppendBytes(AppendBytes(AppendStruct(nil, tagVector, 2), []byte{markInt8}), nil),
-		"a vector of texts":     AppendBytes(AppendBytes(AppendStruct(nil, tagVector, 2), []byte{markString8}), []byte{1}),
-		"a vector with a NaN":   AppendBytes(AppendBytes(AppendStruct(nil, tagVector, 2), []byte{markFloat32}), []byte{0x7f, 0xc0, 0, 0}),
-		"a vector without type": AppendBytes(AppendBytes(AppendStruct(nil, tagVector, 2), nil), []byte{1}),
+		"a vector of nothing":   appendBytes(appendBytes(AppendStruct(nil, tagVector, 2), []byte{markInt8}), nil),
+		"a vector of texts":     appendBytes(appendBytes(AppendStruct(nil, tagVector, 2), []byte{markString8}), []byte{1}),
+		"a vector with a NaN":   appendBytes(appendBytes(AppendStruct(nil, tagVector, 2), []byte{markFloat32}), []byte{0x7f, 0xc0, 0, 0}),
+		"a vector without type": appendBytes(appendBytes(AppendStruct(nil, tagVector, 2), nil), []byte{1}),
 		"an unknown point":      AppendFloat(AppendFloat(AppendInt(AppendStruct(nil, tagPoint2D, 3), 1), 1), 1),
 	} {
 		reader := NewReader(message, nil)

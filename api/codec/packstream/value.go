@@ -50,7 +50,7 @@ func AppendValue(dst []byte, v value.Value, form Form) []byte {
 	case value.KindString:
 		return AppendString(dst, v.Str())
 	case value.KindBytes:
-		return AppendBytes(dst, v.Bytes())
+		return appendBytes(dst, v.Bytes())
 	case value.KindList:
 		dst = AppendListSize(dst, v.Len())
 		if floats := v.Packed(); floats != nil {
@@ -98,7 +98,7 @@ func appendTemporal(dst []byte, v value.Value) []byte {
 		d := v.Duration()
 		return appendInts(dst, tagDuration, d.Months, d.Days, d.Seconds, int64(d.Nanos))
 	}
-	return AppendNull(dst)
+	return appendNull(dst)
 }
 
 func appendInts(dst []byte, tag byte, fields ...int64) []byte {

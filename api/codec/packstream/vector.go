@@ -28,8 +28,8 @@ func appendVector(dst []byte, v *value.Vector, unknown bool) []byte {
 		dst = AppendString(append(dst, unknownType...), fmt.Sprintf("VECTOR(%d, %s)", v.Len(), v.Type()))
 		return AppendString(AppendString(dst, "reason"), "UNKNOWN_TYPE")
 	}
-	dst = AppendBytes(AppendStruct(dst, tagVector, 2), coordinateMarks[v.Type():][:1])
-	return AppendBytes(dst, v.Packed())
+	dst = appendBytes(AppendStruct(dst, tagVector, 2), coordinateMarks[v.Type():][:1])
+	return appendBytes(dst, v.Packed())
 }
 
 // vector reads the fields of a vector. Errors are *ValueError.

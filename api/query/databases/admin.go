@@ -215,8 +215,8 @@ func (a *Admin) recordNothing(ctx context.Context, p tenancy.Principal, c *Comma
 	return a.change.Do(ctx, p, change{Name: c.Name, Action: command.ActionNone, Idempotency: *c.Idempotency})
 }
 
-// Permissions returns what a copy needs. A replacement can empty the default database.
-func Permissions(replace bool) []tenancy.Permission {
+// permissions returns what a copy needs. A replacement can empty the default database.
+func permissions(replace bool) []tenancy.Permission {
 	if replace {
 		return []tenancy.Permission{tenancy.PermissionDatabaseWrite, tenancy.PermissionDataExport, tenancy.PermissionCypherWrite, tenancy.PermissionSchemaWrite}
 	}
@@ -227,7 +227,7 @@ func (a *Admin) authorize(p tenancy.Principal, c *Command) error {
 	if c.CopyOf == "" {
 		return a.config.Gate.Check(p, tenancy.PermissionDatabaseWrite)
 	}
-	return a.allow(p, Permissions(c.Replace))
+	return a.allow(p, permissions(c.Replace))
 }
 
 func (a *Admin) allow(p tenancy.Principal, needed []tenancy.Permission) error {

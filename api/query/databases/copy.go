@@ -107,7 +107,7 @@ func (a *Admin) reauthorize(p tenancy.Principal, order *copyOrder) error {
 	if err != nil {
 		return err
 	}
-	return a.allow(now, Permissions(order.Replace))
+	return a.allow(now, permissions(order.Replace))
 }
 
 // run prepares, fills and swaps the target. reauthorize is called before the swap.

@@ -99,7 +99,7 @@ func (f *Files) Receive(ctx context.Context, uploads Uploads) error {
 		scheme, _, _ := strings.Cut(url, ":")
 		f.hasLocal = f.hasLocal || strings.EqualFold(scheme, "file")
 		file := f.stageFrom(ctx, url, func(ctx context.Context, w io.Writer) error {
-			return StagedCopy(ctx, w, content, func(err error) error { return err })
+			return stagedCopy(ctx, w, content, func(err error) error { return err })
 		})
 		if file.err != nil {
 			return file.err
@@ -148,7 +148,7 @@ func (f *Files) stageFrom(ctx context.Context, url string, fill func(context.Con
 	case found:
 		return file
 	case len(url) > MaxURLBytes:
-		return stagedFile{err: StagingFailure(url, fmt.Sprintf("the URL has more than %d bytes", MaxURLBytes), "")}
+		return stagedFile{err: stagingFailure(url, fmt.Sprintf("the URL has more than %d bytes", MaxURLBytes), "")}
 	case len(f.known) >= cypher.MaxFiles: // it changes only while staging is held
 		return stagedFile{err: apierror.New(apierror.QueryLimitExceeded, "A statement can load at most %d files", cypher.MaxFiles)}
 	}

@@ -75,6 +75,6 @@ func (s *Store) serveFile(ctx context.Context, _ string, stream *peer.ServerStre
 			return nil, failure, err
 		}
 		content := io.NewSectionReader(file.text, 0, file.text.Size())
-		return nil, nil, StagedCopy(ctx, chunkWriter{sink}, content, func(err error) error { return err })
+		return nil, nil, stagedCopy(ctx, chunkWriter{sink}, content, func(err error) error { return err })
 	})
 }

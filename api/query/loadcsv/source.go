@@ -36,7 +36,7 @@ func (s Source) Open(ctx context.Context, url string, writing bool) (io.Reader, 
 	if file.err != nil {
 		return nil, file.err
 	}
-	return decoded{StagedText(file.text), url}, nil
+	return decoded{stagedText(file.text), url}, nil
 }
 
 // decoded reports a bad byte as a failure of its file.
@@ -49,7 +49,7 @@ type decoded struct {
 func (d decoded) Read(p []byte) (int, error) {
 	n, err := d.text.Read(p)
 	if bad, ok := errors.AsType[*input.Error](err); ok {
-		return n, StagingFailure(d.url, bad.Error(), "")
+		return n, stagingFailure(d.url, bad.Error(), "")
 	}
 	return n, err
 }

@@ -35,7 +35,7 @@ func check(t *testing.T, errs ...error) {
 // newStore returns a store that resolves no name and opens no socket.
 func newStore(t *testing.T, settings Settings) *Staging {
 	settings.TempDir = t.TempDir()
-	s, err := NewStaging(settings, func(int64) error { return nil })
+	s, err := newStaging(settings, func(int64) error { return nil })
 	check(t, err)
 	s.resolve = func(context.Context, string, string) ([]netip.Addr, error) { return nil, errors.New("no resolver") }
 	s.dial = func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") }
@@ -186,14 +186,14 @@ func zipped(names ...string) string {
 }
 
 func stage(t *testing.T, set *StagedSet, content string) string {
-	copied, err := set.Append(func(w io.Writer) error { return StagedCopy(t.Context(), w, strings.NewReader(content), nil) })
+	copied, err := set.Append(func(w io.Writer) error { return stagedCopy(t.Context(), w, strings.NewReader(content), nil) })
 	if err == nil {
 		copied, err = set.Unpack(t.Context(), "file:///a", copied, func() error { return nil })
 	}
 	if err != nil {
 		return err.Error()
 	}
-	text, err := io.ReadAll(StagedText(copied))
+	text, err := io.ReadAll(stagedText(copied))
 	if err != nil {
 		return err.Error()
 	}

@@ -20,9 +20,9 @@ const hintClient = "run the statement with nexus query, nexus shell or nexus imp
 func (s *Staging) openFile(tenant tenancy.ID, u *url.URL) (io.ReadCloser, error) {
 	switch {
 	case u.Host != "" || u.Opaque != "" || u.RawQuery != "" || u.Fragment != "":
-		return nil, StagingFailure(u.String(), "a file URL has only a path", "write file:///NAME with three slashes, and %3F and %23 for ? and #")
+		return nil, stagingFailure(u.String(), "a file URL has only a path", "write file:///NAME with three slashes, and %3F and %23 for ? and #")
 	case s.settings.Dir == "":
-		return nil, StagingFailure(u.String(), "this node has no directory to read files from", hintClient+"; or ask the operator to set load_csv.dir")
+		return nil, stagingFailure(u.String(), "this node has no directory to read files from", hintClient+"; or ask the operator to set load_csv.dir")
 	}
 	file, err := openIn(filepath.Join(s.settings.Dir, tenant.String()), strings.TrimLeft(u.Path, "/"))
 	if err == nil {
@@ -32,7 +32,7 @@ func (s *Staging) openFile(tenant tenancy.ID, u *url.URL) (io.ReadCloser, error)
 	if errors.Is(err, fs.ErrNotExist) {
 		reason = "the tenant's directory on this node has no such file"
 	}
-	return nil, StagingFailure(u.String(), reason, fmt.Sprintf("%s; or ask the operator to put it into %s/ in load_csv.dir", hintClient, tenant))
+	return nil, stagingFailure(u.String(), reason, fmt.Sprintf("%s; or ask the operator to put it into %s/ in load_csv.dir", hintClient, tenant))
 }
 
 func openIn(directory, name string) (*os.File, error) {

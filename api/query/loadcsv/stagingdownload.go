@@ -28,7 +28,7 @@ const (
 func (s *Staging) download(ctx context.Context, u *url.URL) (io.ReadCloser, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
-		return nil, StagingFailure(u.String(), "it is not a URL", "")
+		return nil, stagingFailure(u.String(), "it is not a URL", "")
 	}
 	request.Header.Set("User-Agent", "nexus-load-csv")
 	jar, _ := cookiejar.New(nil) // never fails. Some hosts redirect to a URL that expects their cookie
@@ -38,9 +38,9 @@ func (s *Staging) download(ctx context.Context, u *url.URL) (io.ReadCloser, erro
 	}
 	switch {
 	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return nil, StagingFailure(u.String(), "the host's certificate is not valid", "")
+		return nil, stagingFailure(u.String(), "the host's certificate is not valid", "")
 	case err != nil: // its text would tell the addresses of the node's network
-		return nil, StagingFailure(u.String(), "the host cannot be reached, or does not answer in HTTP", "")
+		return nil, stagingFailure(u.String(), "the host cannot be reached, or does not answer in HTTP", "")
 	}
 	reason := fmt.Sprintf("the host answers with status %d", response.StatusCode)
 	if response.StatusCode == http.StatusOK {
@@ -51,16 +51,16 @@ func (s *Staging) download(ctx context.Context, u *url.URL) (io.ReadCloser, erro
 		reason = fmt.Sprintf("the content encoding %.20q is not supported", encoding)
 	}
 	response.Body.Close()
-	return nil, StagingFailure(u.String(), reason, "")
+	return nil, stagingFailure(u.String(), reason, "")
 }
 
 func checkRedirect(next *http.Request, before []*http.Request) error {
 	next.Header.Del("Referer") // it would pass a signed URL on
 	switch {
 	case len(before) > maxRedirects:
-		return StagingFailure(before[0].URL.String(), fmt.Sprintf("it redirects more than %d times", maxRedirects), "")
+		return stagingFailure(before[0].URL.String(), fmt.Sprintf("it redirects more than %d times", maxRedirects), "")
 	case before[len(before)-1].URL.Scheme == "https" && next.URL.Scheme != "https":
-		return StagingFailure(before[0].URL.String(), "it redirects from https to another scheme", "")
+		return stagingFailure(before[0].URL.String(), "it redirects from https to another scheme", "")
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func (g guard) RoundTrip(request *http.Request) (*http.Response, error) {
 		if request.Response != nil {
 			reason = "it redirects to %.200s, from which this node does not download"
 		}
-		return nil, StagingFailure(g.first.String(), fmt.Sprintf(reason, h.scheme+"://"+request.URL.Host), hintClient+"; or ask the operator to add the host to load_csv.hosts")
+		return nil, stagingFailure(g.first.String(), fmt.Sprintf(reason, h.scheme+"://"+request.URL.Host), hintClient+"; or ask the operator to add the host to load_csv.hosts")
 	}
 	transport := &http.Transport{
 		DialContext:       func(context.Context, string, string) (net.Conn, error) { return g.connect(request.Context(), h) },
@@ -99,7 +99,7 @@ func (g guard) connect(ctx context.Context, h host) (conn net.Conn, err error) {
 			return nil, err
 		}
 	}
-	err = StagingFailure(g.first.String(), fmt.Sprintf("%.200s has no public address", h.name), hintClient+"; or ask the operator to add its network to load_csv.private_networks")
+	err = stagingFailure(g.first.String(), fmt.Sprintf("%.200s has no public address", h.name), hintClient+"; or ask the operator to add its network to load_csv.private_networks")
 	for _, address := range addresses[:min(len(addresses), maxAddresses)] {
 		if !g.store.mayDial(h, address) {
 			continue

@@ -46,14 +46,14 @@ func (s *StagedSet) Unpack(ctx context.Context, address string, copied *io.Secti
 		if stopped, ok := errors.AsType[*stoppedError](err); ok {
 			return stopped.cause
 		}
-		return StagingFailure(address, err.Error(), "")
+		return stagingFailure(address, err.Error(), "")
 	}
 	content, packed, err := input.Unpack(io.NewSectionReader(pacedReader{copied, pace}, 0, copied.Size()))
 	if err != nil {
 		return nil, damaged(err)
 	}
 	if packed {
-		copied, err = s.Append(func(w io.Writer) error { return StagedCopy(ctx, pacedWriter{w, pace}, content, damaged) })
+		copied, err = s.Append(func(w io.Writer) error { return stagedCopy(ctx, pacedWriter{w, pace}, content, damaged) })
 		if err != nil {
 			return nil, err
 		}
@@ -61,8 +61,8 @@ func (s *StagedSet) Unpack(ctx context.Context, address string, copied *io.Secti
 	return copied, nil
 }
 
-// StagedText returns a reader of a copy from its beginning, in UTF-8.
-func StagedText(copied *io.SectionReader) io.Reader {
+// stagedText returns a reader of a copy from its beginning, in UTF-8.
+func stagedText(copied *io.SectionReader) io.Reader {
 	return input.NewReader(io.NewSectionReader(copied, 0, copied.Size()))
 }
 

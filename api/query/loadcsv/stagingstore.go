@@ -77,8 +77,8 @@ type Staging struct {
 // CheckDisk is asked before a tenant's copies grow to heldBytes together. It returns an error if the disk cannot spare that much.
 type CheckDisk func(heldBytes int64) error
 
-// NewStaging returns a store.
-func NewStaging(settings Settings, checkDisk CheckDisk) (*Staging, error) {
+// newStaging returns a store.
+func newStaging(settings Settings, checkDisk CheckDisk) (*Staging, error) {
 	settings.MaxBytes, settings.Timeout = cmp.Or(settings.MaxBytes, DefaultMaxBytes), cmp.Or(settings.Timeout, DefaultTimeout)
 	s := &Staging{
 		settings: settings, checkDisk: checkDisk, held: map[tenancy.ID]int64{},
@@ -103,26 +103,26 @@ func (s *Staging) Fetch(ctx context.Context, tenant tenancy.ID, address string, 
 	var body io.ReadCloser
 	switch {
 	case err != nil || u.Scheme == "":
-		return StagingFailure(address, "it is not a URL", "write file:///NAME or https://HOST/PATH, with %25 for a percent sign")
+		return stagingFailure(address, "it is not a URL", "write file:///NAME or https://HOST/PATH, with %25 for a percent sign")
 	case u.Scheme == "file":
 		body, err = s.openFile(tenant, u)
 	case u.Scheme == "http" || u.Scheme == "https":
 		body, err = s.download(ctx, u)
 	default:
-		return StagingFailure(address, fmt.Sprintf("the scheme %.20s is not supported", u.Scheme), "use file, https or http")
+		return stagingFailure(address, fmt.Sprintf("the scheme %.20s is not supported", u.Scheme), "use file, https or http")
 	}
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	defer body.Close()
-	return StagedCopy(ctx, w, body, func(error) error { return StagingFailure(address, "the transfer was interrupted", "") })
+	return stagedCopy(ctx, w, body, func(error) error { return stagingFailure(address, "the transfer was interrupted", "") })
 }
 
 // copyBytes is the size of a read.
 const copyBytes = 128 << 10
 
-// StagedCopy copies until the reader or the context ends. broken converts an error of the reader.
-func StagedCopy(ctx context.Context, w io.Writer, r io.Reader, broken func(error) error) error {
+// stagedCopy copies until the reader or the context ends. broken converts an error of the reader.
+func stagedCopy(ctx context.Context, w io.Writer, r io.Reader, broken func(error) error) error {
 	for buffer := make([]byte, copyBytes); ctx.Err() == nil; {
 		n, err := r.Read(buffer)
 		if n > 0 {
@@ -140,8 +140,8 @@ func StagedCopy(ctx context.Context, w io.Writer, r io.Reader, broken func(error
 	return context.Cause(ctx)
 }
 
-// StagingFailure returns the error for a file that cannot be loaded. It shows the URL without its credentials and its query.
-func StagingFailure(address, reason, hint string) *apierror.Error {
+// stagingFailure returns the error for a file that cannot be loaded. It shows the URL without its credentials and its query.
+func stagingFailure(address, reason, hint string) *apierror.Error {
 	if u, err := url.Parse(address); err == nil {
 		u.User, u.RawQuery, u.Fragment = nil, "", ""
 		address = u.String()

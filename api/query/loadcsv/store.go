@@ -34,7 +34,7 @@ type Store struct {
 func NewStore(c Config) (*Store, error) {
 	s := &Store{node: c.Node, gate: c.Gate, running: c.Running, explainer: c.Explainer}
 	var err error
-	if s.staging, err = NewStaging(c.Settings, s.checkDisk); err != nil {
+	if s.staging, err = newStaging(c.Settings, s.checkDisk); err != nil {
 		return nil, err
 	}
 	c.Node.HandleStream(methodFile, tenancy.PermissionPeerForward, s.serveFile)

@@ -74,7 +74,7 @@ func TestParseCypher_Refuses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := ParseCypher([]byte(c.body), nil)
-			if err == nil || Detail(err) == "" || !strings.Contains(err.Error(), c.want) {
+			if err == nil || detail(err) == "" || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("got %v, want a fault that contains %q", err, c.want)
 			}
 		})
@@ -140,7 +140,7 @@ func FuzzBody(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c, err := ParseCypher(data, nil)
 		if err != nil {
-			if Detail(err) == "" || len(err.Error()) > 1024 {
+			if detail(err) == "" || len(err.Error()) > 1024 {
 				t.Fatalf("want a fault with a short text, got %v", err)
 			}
 			return

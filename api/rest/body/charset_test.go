@@ -26,7 +26,7 @@ func TestText_RefusesOtherCharsets(t *testing.T) {
 		"Latin 1 after a mark":             {"\ufeff\"\xfc\"", "application/json; charset=utf-8", "line 1 is not UTF-8"},
 		"bytes that could be UTF-8":        {"{\"query\":\"RETURN '\xc4\xa3'\"}", `application/json;Charset="gbk"`, "in gbk"},
 	} {
-		if _, err := Text([]byte(c.body), c.contentType); Detail(err) == "" || !strings.Contains(err.Error(), c.want) {
+		if _, err := Text([]byte(c.body), c.contentType); detail(err) == "" || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want a fault that contains %q", name, err, c.want)
 		}
 	}

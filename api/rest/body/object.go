@@ -282,8 +282,8 @@ func (o *Object) Number(field string) (n uint64, null, present bool) {
 	return 0, false, false
 }
 
-// Detail returns the text of a fault, "" for any other error.
-func Detail(err error) string {
+// detail returns the text of a fault, "" for any other error.
+func detail(err error) string {
 	if fault, ok := errors.AsType[*Fault](err); ok {
 		return fault.Detail
 	}

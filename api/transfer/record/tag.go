@@ -105,8 +105,8 @@ func Tagged(v value.Value) value.Value {
 	return value.MapOf(value.SortedMap([]string{"type", "value"}, []value.Value{Tag(v), v}))
 }
 
-// Untagged reverses Tagged.
-func Untagged(v value.Value) (value.Value, error) {
+// untagged reverses Tagged.
+func untagged(v value.Value) (value.Value, error) {
 	if inner := Field(v, "value"); !inner.IsNull() {
 		return Restore(inner, Field(v, "type"))
 	}

@@ -192,7 +192,7 @@ func (t Type) parseItem(text string) (value.Value, error) {
 		if err != nil {
 			return tagged, err
 		}
-		return Untagged(tagged)
+		return untagged(tagged)
 	}
 	return t.parseTemporal(text)
 }

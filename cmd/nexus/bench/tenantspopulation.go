@@ -63,9 +63,9 @@ type Population struct {
 	named    int // how many names were given out
 }
 
-// NewPopulation returns a population without tenants. operator has an operator's key. hub has the service key of the
+// newPopulation returns a population without tenants. operator has an operator's key. hub has the service key of the
 // cluster's development hub; if it is nil, tenants are created through /admin.
-func NewPopulation(operator, hub *client.Client) *Population {
+func newPopulation(operator, hub *client.Client) *Population {
 	const randomLetters = 10
 	p := &Population{operator: operator, provider: &adminProvider{operator: operator}}
 	p.prefix = "bench-" + strings.ToLower(rand.Text()[:randomLetters]) + "-"

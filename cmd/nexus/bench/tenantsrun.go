@@ -61,7 +61,7 @@ type TenantResult struct {
 // RunTenants creates the tenants and one without limits, measures both, and removes them. For each access and workload it
 // returns the result of the one tenant and then that of the many; with an error, the results so far.
 func RunTenants(ctx context.Context, operator *client.Client, o TenantOptions) (results []TenantResult, err error) {
-	population := NewPopulation(operator, o.Hub)
+	population := newPopulation(operator, o.Hub)
 	defer func() { err = errors.Join(preparationProblem(err), o.finish(ctx, population)) }()
 	groups, err := o.prepare(ctx, population)
 	if err != nil {

@@ -159,8 +159,8 @@ func (f ScriptFiles) NeedsSession(path string, isTarget IsTarget) bool {
 // maxMistakes is how many mistakes are listed.
 const maxMistakes = 100
 
-// CheckedScript is what Check has found.
-type CheckedScript struct {
+// checkedScript is what Check has found.
+type checkedScript struct {
 	Statements, Bad int
 	// Mistakes describes the first bad statements, with their places.
 	Mistakes []string
@@ -168,7 +168,7 @@ type CheckedScript struct {
 
 // Check checks the texts of all statements. A mistake in a command or in a transaction is an error: if it were skipped, the statements
 // around it would run on the wrong database, or without their transaction.
-func (f ScriptFiles) Check(paths []string, isTarget IsTarget) (c CheckedScript, err error) {
+func (f ScriptFiles) Check(paths []string, isTarget IsTarget) (c checkedScript, err error) {
 	for _, path := range paths {
 		inTransaction := false
 		err := f.each(path, func(s parse.ScriptStatement) error {

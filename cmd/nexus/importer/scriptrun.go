@@ -122,7 +122,7 @@ func (i *ScriptImport) execute(ctx context.Context, s parse.ScriptStatement) err
 		return err
 	}
 	err := i.Session.Execute(ctx, s)
-	if err != nil && ctx.Err() == nil && !MayHaveWritten(err) {
+	if err != nil && ctx.Err() == nil && !mayHaveWritten(err) {
 		i.Journal.InDoubt = before
 		return err
 	}
@@ -130,8 +130,8 @@ func (i *ScriptImport) execute(ctx context.Context, s parse.ScriptStatement) err
 	return err
 }
 
-// MayHaveWritten reports whether a statement that has failed may have had an effect.
-func MayHaveWritten(err error) bool {
+// mayHaveWritten reports whether a statement that has failed may have had an effect.
+func mayHaveWritten(err error) bool {
 	problem, answered := errors.AsType[*client.Problem](err)
 	if !answered {
 		return errors.As(err, new(*client.Interrupted)) || errors.As(err, new(*client.LostBatches))

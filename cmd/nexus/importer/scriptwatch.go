@@ -111,7 +111,7 @@ func (w *Watch) write(ctx context.Context, name, transaction string, send SendSc
 	if err := w.Check(ctx); err != nil {
 		return err
 	}
-	if moved := w.journal.Watched[name].DatabaseID; moved != id && !MayHaveWritten(refused) {
+	if moved := w.journal.Watched[name].DatabaseID; moved != id && !mayHaveWritten(refused) {
 		return send(moved)
 	}
 	return refused

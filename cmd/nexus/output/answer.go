@@ -2,8 +2,8 @@ package output
 
 import "strings"
 
-// Entity formats a value of a query result: nodes as (:Label {..}), relationships as [:TYPE {..}], others as Cell.
-func Entity(t Tree) string {
+// entity formats a value of a query result: nodes as (:Label {..}), relationships as [:TYPE {..}], others as Cell.
+func entity(t Tree) string {
 	switch {
 	case t.Kind == '{' && !t.Member("elementId").Null() && t.Member("labels").Kind == '[':
 		var out strings.Builder
@@ -39,16 +39,16 @@ func path(t Tree) string {
 	nodes, relationships := t.Member("nodes").Items, t.Member("relationships").Items
 	var out strings.Builder
 	for i, node := range nodes {
-		out.WriteString(Entity(node))
+		out.WriteString(entity(node))
 		if i >= len(relationships) {
 			continue
 		}
 		r := relationships[i]
 		if r.Member("startNodeId").Text == node.Member("id").Text {
-			out.WriteString("-" + Entity(r) + "->")
+			out.WriteString("-" + entity(r) + "->")
 			continue
 		}
-		out.WriteString("<-" + Entity(r) + "-")
+		out.WriteString("<-" + entity(r) + "-")
 	}
 	return out.String()
 }

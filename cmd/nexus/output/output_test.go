@@ -67,7 +67,7 @@ func TestEntity(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Entity(tree); got != want {
+		if got := entity(tree); got != want {
 			t.Errorf("Entity(%s) = %s, want %s", text, got, want)
 		}
 	}

@@ -59,7 +59,7 @@ func (s *shortener) cell(t Tree) string {
 	case t.Null():
 		return "null"
 	case t.Kind != '"':
-		text = Entity(s.lists(t))
+		text = entity(s.lists(t))
 	case strings.TrimSpace(text) == "" || text == "null" || text[0] == '"':
 		text = quoted(text)
 	}

@@ -82,8 +82,8 @@ func ReadSecret(path string) ([]byte, error) {
 	return secret, nil
 }
 
-// ReadOperatorHash reads operator.sha256: the hash and the id of the first operator key.
-func ReadOperatorHash(path string) (keyID string, hash tenancy.SecretHash, err error) {
+// readOperatorHash reads operator.sha256: the hash and the id of the first operator key.
+func readOperatorHash(path string) (keyID string, hash tenancy.SecretHash, err error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return "", tenancy.SecretHash{}, fmt.Errorf("read the operator key's hash: %w", err)
@@ -124,7 +124,7 @@ func newUUID() string {
 
 // ReadOperator reads the record of the first operator key in a folder, nil if the file is missing.
 func ReadOperator(dir string) (*tenancy.KeyRecord, error) {
-	id, hash, err := ReadOperatorHash(filepath.Join(dir, FileOperatorHash))
+	id, hash, err := readOperatorHash(filepath.Join(dir, FileOperatorHash))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}

@@ -51,7 +51,7 @@ func TestInit_WritesReadyFolders(t *testing.T) {
 		if id, err := ReadNodeID(node.Dir); err != nil || id != node.ID {
 			t.Errorf("got node id %q, %v; want %q", id, err, node.ID)
 		}
-		keyID, hash, err := ReadOperatorHash(filepath.Join(node.Dir, FileOperatorHash))
+		keyID, hash, err := readOperatorHash(filepath.Join(node.Dir, FileOperatorHash))
 		if err != nil || keyID != parsed.ID || !hash.Equal(parsed.SecretHash) {
 			t.Errorf("operator.sha256 does not match operator.key: %v", err)
 		}
@@ -154,7 +154,7 @@ func TestRead_TornFilesSayWhat(t *testing.T) {
 	if _, err := ReadSecret(file); err == nil || !strings.Contains(err.Error(), "is damaged") {
 		t.Errorf("ReadSecret: got %v, want an error that the file is damaged", err)
 	}
-	if _, _, err := ReadOperatorHash(file); err == nil || !strings.Contains(err.Error(), "is damaged") {
+	if _, _, err := readOperatorHash(file); err == nil || !strings.Contains(err.Error(), "is damaged") {
 		t.Errorf("ReadOperatorHash: got %v, want an error that the file is damaged", err)
 	}
 }

@@ -21,7 +21,7 @@ func RenewAuthority(dir string, life time.Duration) error {
 
 // RenewFolders renews the certificates in the nodes' folders below that of "cluster init", and returns these folders.
 func RenewFolders(dir string, authority *peer.Authority, life time.Duration) (folders []string, err error) {
-	if folders, err = NodeFolders(dir); err != nil {
+	if folders, err = nodeFolders(dir); err != nil {
 		return nil, err
 	}
 	for _, folder := range folders {
@@ -31,8 +31,8 @@ func RenewFolders(dir string, authority *peer.Authority, life time.Duration) (fo
 	return folders, err
 }
 
-// NodeFolders lists the folders of nodes in that of "cluster init".
-func NodeFolders(dir string) (folders []string, err error) {
+// nodeFolders lists the folders of nodes in that of "cluster init".
+func nodeFolders(dir string) (folders []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, entry := range entries {
 		folder := filepath.Join(dir, entry.Name())

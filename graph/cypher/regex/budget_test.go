@@ -36,7 +36,7 @@ func TestCompileWithin_RefusesWhatIsShortAndExpensive(t *testing.T) {
 func TestBacktracking_GrowsWithinTheBudget(t *testing.T) {
 	const expression = `(?=[ab])(?:(a)|(b))+`
 	long := strings.Repeat("ab", firstSlots/8)
-	f, err := CompileFinder(expression)
+	f, err := compileFinder(expression)
 	if err != nil {
 		t.Fatal(err)
 	}

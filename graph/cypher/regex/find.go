@@ -31,8 +31,8 @@ type Group struct {
 	Found bool
 }
 
-// CompileFinder is CompileFinderWithin without a budget.
-func CompileFinder(expression string) (*Finder, error) { return CompileFinderWithin(expression, free) }
+// compileFinder is CompileFinderWithin without a budget.
+func compileFinder(expression string) (*Finder, error) { return CompileFinderWithin(expression, free) }
 
 var errGroups = &SyntaxError{fmt.Errorf("more than %d groups", maxGroups)}
 

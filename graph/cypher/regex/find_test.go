@@ -22,7 +22,7 @@ func TestFinder_FindsWhatJavaFinds(t *testing.T) {
 		{`$`, "é", "2-2"},
 		{`\bz$`, long + "zz z", fmt.Sprintf("%d-%d", len(long)+3, len(long)+4)},
 	} {
-		f, err := CompileFinder(c.expression)
+		f, err := compileFinder(c.expression)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,7 +47,7 @@ func TestFinder_FindsWhatJavaFinds(t *testing.T) {
 func TestFinder_Stops(t *testing.T) {
 	stop := errors.New("stop")
 	for _, expression := range []string{`zz`, `a`, `(?=a)`} {
-		f, err := CompileFinder(expression)
+		f, err := compileFinder(expression)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -62,7 +62,7 @@ func TestFinder_Stops(t *testing.T) {
 			t.Errorf("%s: got %v after %d checks, want the error of check", expression, err, checks)
 		}
 	}
-	if _, err := CompileFinder(strings.Repeat("()", maxGroups+1)); err == nil {
+	if _, err := compileFinder(strings.Repeat("()", maxGroups+1)); err == nil {
 		t.Error("an expression with too many groups compiles")
 	}
 }

@@ -129,14 +129,14 @@ func (o *AStarOptions) greatCircle(u uint32) (float64, error) {
 			return 0, &PropertyError{Node: v, Role: "longitude", Value: o.Longitudes[v]}
 		}
 	}
-	return Haversine(o.Latitudes[u], o.Longitudes[u], o.Latitudes[o.Target], o.Longitudes[o.Target]) / MetresPerNauticalMile, nil
+	return haversine(o.Latitudes[u], o.Longitudes[u], o.Latitudes[o.Target], o.Longitudes[o.Target]) / MetresPerNauticalMile, nil
 }
 
-// MetresPerNauticalMile converts the result of Haversine to the unit of GDS's A*.
+// MetresPerNauticalMile converts the result of haversine to the unit of GDS's A*.
 const MetresPerNauticalMile = 1852
 
-// Haversine returns the great-circle distance in metres between two points on the earth, given in degrees.
-func Haversine(latitude1, longitude1, latitude2, longitude2 float64) float64 {
+// haversine returns the great-circle distance in metres between two points on the earth, given in degrees.
+func haversine(latitude1, longitude1, latitude2, longitude2 float64) float64 {
 	const earthRadius, radian = 6371000, math.Pi / 180
 	north, east := math.Sin((latitude2-latitude1)*radian/2), math.Sin((longitude2-longitude1)*radian/2)
 	h := float64(north*north) + float64(math.Cos(latitude1*radian)*math.Cos(latitude2*radian)*east*east)

@@ -84,7 +84,7 @@ func TestDijkstra_VisitsEachReachableTargetOnce(t *testing.T) {
 
 func TestHaversine_MeasuresTheEarth(t *testing.T) {
 	const halfway = math.Pi * 6371000
-	got := []float64{Haversine(10, 20, 10, 20), Haversine(0, 0, 90, 77), Haversine(0, 179, 0, -179), Haversine(30, 0, -30, 180)}
+	got := []float64{haversine(10, 20, 10, 20), haversine(0, 0, 90, 77), haversine(0, 179, 0, -179), haversine(30, 0, -30, 180)}
 	wantClose(t, "distances", got, []float64{0, halfway / 2, halfway / 90, halfway}, 1e-7)
 }
 
