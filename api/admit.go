@@ -7,7 +7,7 @@ import (
 
 // What frontends call: they identify the caller here, and pass each request through the pipeline.
 
-// Authenticate turns a credential into a principal, or refuses it. Errors are *refusal.Error.
+// Authenticate turns a credential into a principal, or refuses it. Errors are *apierror.Error.
 func (s *Service) Authenticate(credential string) (tenancy.Principal, error) {
 	return s.gate.AuthenticateText(credential)
 }
@@ -29,7 +29,7 @@ func (s *Service) Observer(credential string, f tenancy.Permission) (tenancy.Pri
 	return s.gate.Observer(credential, f)
 }
 
-// Allow checks that the principal may use a function. Errors are *refusal.Error.
+// Allow checks that the principal may use a function. Errors are *apierror.Error.
 func (s *Service) Allow(p tenancy.Principal, f tenancy.Permission) error { return s.gate.Allow(p, f) }
 
 // Pipeline returns what admits, counts, times and audits requests. It is for the frontends of this module.

@@ -106,7 +106,7 @@ func (s AuditTrail) serveAuditHead(ctx context.Context, _ string, _ []byte) ([]b
 }
 
 // AuditHeads returns the heads of the nodes' audit logs that the replicated log holds, and the position and hash of the
-// chain of administrative commands. Errors are *refusal.Error.
+// chain of administrative commands. Errors are *apierror.Error.
 func (s AuditTrail) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, seq uint64, chain command.AuditHash, err error) {
 	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return nil, 0, chain, err
@@ -117,7 +117,7 @@ func (s AuditTrail) AuditHeads(p tenancy.Principal) (heads []command.AuditHead, 
 
 // AuditHeirs returns, by the id of each node that has left, the member with the longest copy of its audit log, or "" if none has one.
 // Other members may have shorter ones from a drain that was called off, so it returns nothing while a member does not answer.
-// Errors are *refusal.Error.
+// Errors are *apierror.Error.
 func (s AuditTrail) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[string]string, error) {
 	if err := s.Allow(p, tenancy.PermissionAuditAdmin); err != nil {
 		return nil, err

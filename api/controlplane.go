@@ -10,7 +10,7 @@ import (
 )
 
 // HubEvent handles an event that the hub pushed. When it returns nil, this node has the hub's data. Errors are
-// *refusal.Error.
+// *apierror.Error.
 func (s *Service) HubEvent(ctx context.Context, event hivehub.SignedEvent) error {
 	err := hivehub.ErrEventSignature // without a hub no signature is valid
 	if s.control != nil {

@@ -5,8 +5,6 @@ import (
 	"sync"
 )
 
-// This file lets goroutines wait, under a context, for a condition on state that is published without a lock.
-
 // condition is a condition variable whose waits can be cancelled by a context. The zero value is ready to use.
 type condition struct {
 	mu      sync.Mutex

@@ -8,8 +8,6 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// The code in featurelevel*.go maps a cluster's feature level to the commands and values that all of its nodes support (R17).
-
 // Features is the feature level of a cluster. It is 0 until the cluster is initialised.
 type Features uint32
 

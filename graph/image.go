@@ -63,19 +63,19 @@ func writePages[P any, Page idPage[P]](w *imageWriter, s *spine[P], write func(*
 	w.Number(0)
 }
 
-// Failed implements imageio.Writer.
+// Failed implements inmemory.ImageWriter.
 func (w *imageWriter) Failed() bool {
 	_, err := w.Write(nil)
 	return err != nil
 }
 
-// Bytes implements imageio.Writer.
+// Bytes implements inmemory.ImageWriter.
 func (w *imageWriter) Bytes(b []byte) { _, _ = w.Write(b) } // Flush returns the error
 
-// Number implements imageio.Writer.
+// Number implements inmemory.ImageWriter.
 func (w *imageWriter) Number(n uint64) { w.Bytes(binary.AppendUvarint(w.AvailableBuffer(), n)) }
 
-// Sized implements imageio.Writer.
+// Sized implements inmemory.ImageWriter.
 func (w *imageWriter) Sized(b []byte) {
 	w.Number(uint64(len(b)))
 	w.Bytes(b)

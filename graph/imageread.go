@@ -71,7 +71,7 @@ func (in *imageReader) fail(err error) {
 	}
 }
 
-// Number implements imageio.Reader.
+// Number implements inmemory.ImageReader.
 func (in *imageReader) Number() uint64 {
 	if in.err != nil {
 		return 0
@@ -84,7 +84,7 @@ func (in *imageReader) Number() uint64 {
 	return n
 }
 
-// Size implements imageio.Reader.
+// Size implements inmemory.ImageReader.
 func (in *imageReader) Size() int {
 	n := in.Number()
 	if n > maxImagePieceBytes {
@@ -94,7 +94,7 @@ func (in *imageReader) Size() int {
 	return int(n)
 }
 
-// Fill implements imageio.Reader.
+// Fill implements inmemory.ImageReader.
 func (in *imageReader) Fill(b []byte) []byte {
 	if in.err != nil {
 		return b

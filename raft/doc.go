@@ -21,7 +21,7 @@
 //
 // The life of a node:
 //
-//  1. [Open] checks that node id, certificate, data directory and machine belong to one cluster, opens the log (package disk), the
+//  1. [Open] checks that node id, certificate, data directory and machine belong to one cluster, opens the log (package logstore), the
 //     peer port (package peer) and gossip, and starts Raft.
 //  2. A new cluster is bootstrapped once: when all expected peers are empty and prove that they have the same secret, the one with
 //     the lowest node id writes the first configuration.

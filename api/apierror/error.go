@@ -47,7 +47,7 @@ type More struct {
 	Condition *Condition
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (e *Error) Extension() any { return &e.More }
 
 // Position is a place in a query's text. Line and Column count from 1, Offset counts bytes from 0.

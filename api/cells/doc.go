@@ -20,5 +20,5 @@
 // repeated. Nothing that a placed tenant does in its own cell needs the home, except taking a name. A cluster that is not a cell pays one check
 // for each request.
 //
-// It knows no client protocol: the frontends forward requests themselves, over package celllink.
+// It knows no client protocol: the frontends forward requests themselves, over a Link.
 package cells

@@ -219,7 +219,7 @@ func (a *Admin) Join(ctx context.Context, text string) (Status, error) {
 	return Status{Cell: *self}, nil
 }
 
-// serveJoin implements celllink.JoinHandler.
+// serveJoin implements JoinHandler.
 func (a *Admin) serveJoin(ctx context.Context, from peer.Foreigner, request []byte) []byte {
 	var app application
 	if msgpack.Unmarshal(request, &app) != nil || from.Verify(app.Authority) != nil || a.home.checkHome() != nil {

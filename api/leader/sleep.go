@@ -5,8 +5,6 @@ import (
 	"time"
 )
 
-// This file waits for a time, or until a context ends.
-
 // Sleep waits for d, and reports whether ctx still lasts.
 func Sleep(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)

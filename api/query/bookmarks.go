@@ -10,7 +10,7 @@ import (
 
 // NewestBookmark returns the newest of a tenant's bookmarks, "" for none. It is for Neo4j's protocols, whose reads are strong
 // anyway. A driver shares its bookmarks among all its sessions, so those of other tenants, of earlier histories and of Neo4j are
-// passed over. Errors are *refusal.Error.
+// passed over. Errors are *apierror.Error.
 func (e *Engine) NewestBookmark(tenant tenancy.ID, texts []string) (string, error) {
 	newest, at := "", bookmark.Position{}
 	for _, text := range texts {

@@ -9,7 +9,7 @@ import (
 	"github.com/hivellm/nexus/graph/cypher"
 )
 
-// Cypher runs one query for a principal. Errors are *refusal.Error.
+// Cypher runs one query for a principal. Errors are *apierror.Error.
 func (e *Engine) Cypher(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error) {
 	summary, err := e.cypher(ctx, statement.Input{Request: request}, sink)
 	if err != nil {
@@ -18,7 +18,7 @@ func (e *Engine) Cypher(ctx context.Context, request statement.Request, sink sta
 	return summary, nil
 }
 
-// CheckCommand returns what Cypher would now return for a command on a database, and changes nothing. Errors are *refusal.Error.
+// CheckCommand returns what Cypher would now return for a command on a database, and changes nothing. Errors are *apierror.Error.
 func (e *Engine) CheckCommand(ctx context.Context, request statement.Request, sink statement.Sink) (statement.Summary, error) {
 	summary, err := e.cypher(ctx, statement.Input{Request: request, CheckOnly: true}, sink)
 	if err != nil {

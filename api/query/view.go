@@ -16,7 +16,7 @@ type Viewer func(g *graph.Graph, pace func(memoryBytes int64) error) error
 const viewText = "RETURN 'view'"
 
 // View runs a frontend's own code on this node in place of a read-only query, with the same permission, limits, scheduling and
-// cost. A request that is not ReadOnly is charged as a write, which covers the writes that follow it. Errors are *refusal.Error.
+// cost. A request that is not ReadOnly is charged as a write, which covers the writes that follow it. Errors are *apierror.Error.
 func (e *Engine) View(ctx context.Context, request statement.Request, view Viewer) error {
 	request.Query = viewText
 	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Request: request})

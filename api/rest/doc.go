@@ -14,7 +14,7 @@
 //	lifecycle.go       what api/frontend/lifecycle, which admits, counts and audits the request, is told about it
 //	json, ndjson       the result of a query; rows are copied as the service encoded them
 //	neo4j.go           Neo4j's HTTP interfaces under /db, which package internal/neo4jhttp answers
-//	problem            errors as application/problem+json; statuses come from package refusal
+//	problem            errors as application/problem+json; statuses come from package apierror
 //
 // Invariants: no path is answered without a valid key, not even an unknown one; an incomplete JSON response always ends with a
 // closed connection; an NDJSON response ends with a summary or an error, or is cut off; all input is bounded.

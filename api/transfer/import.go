@@ -15,7 +15,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Target is the database of an import. What it refuses is a *refusal.Error.
+// Target is the database of an import. What it refuses is an *apierror.Error.
 type Target interface {
 	// Write writes a step at most once.
 	Write(ctx context.Context, s step.Step) (step.Receipt, error)

@@ -22,7 +22,7 @@ import (
 // This file detects that a node runs on an outdated copy of its data directory, such as one restored from a disk
 // snapshot. Such a node has lost votes and acknowledgements that other nodes rely on.
 //
-// Package generation defines the counter that each directory stores, and how two nodes compare their records of it. This code
+// generation.go defines the counter that each directory stores, and how two nodes compare their records of it. This code
 // advances the counter while the log grows, and exchanges the records: before Raft starts, and periodically afterwards.
 //
 // Invariants: a node that is found to be outdated does not start, or stops through GreeterConfig.Fatal. A peer that does not answer
@@ -161,7 +161,7 @@ func (g *Greeter) serveGreeting(_ context.Context, from string, request []byte) 
 
 // compare records another node's greeting, and returns an error if it shows that this node must not run.
 func (g *Greeter) compare(ours Greeting, nodeID string, theirs Greeting) error {
-	if !g.hadState { // packages discovery and membership check a directory that was empty
+	if !g.hadState { // discovery and the roster check a directory that was empty
 		theirs.Seen = nil
 	}
 	err := g.generations.Meet(ours, nodeID, theirs)

@@ -18,7 +18,7 @@ import (
 //
 // Invariants: a dialled connection is verified against the id of the node that Raft wants to reach. A transfer is limited by the
 // time without progress, not by its total time (R23). Only Raft's main goroutine changes the term: see Transport. A follower commits
-// only what the leader of the same term has committed: see commit.go.
+// only what the leader of the same term has committed: see transportcommit.go.
 
 // TransportConfig holds the dependencies of a Transport. All fields are required.
 type TransportConfig struct {

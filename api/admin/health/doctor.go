@@ -42,7 +42,7 @@ type facts struct {
 	level    uint32
 }
 
-// Diagnose runs all checks. Errors are *refusal.Error.
+// Diagnose runs all checks. Errors are *apierror.Error.
 func (m *Monitor) Diagnose(ctx context.Context, p tenancy.Principal) (Diagnosis, error) {
 	c := m.config
 	if err := c.Gate.Allow(p, tenancy.PermissionClusterRead); err != nil {

@@ -29,7 +29,7 @@ type Spec struct {
 	HubPermissions []hivehub.Permission `msgpack:"-"`
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (s *Spec) Extension() any { return &s.Binding }
 
 // Issued is a key as it is shown once, to whoever created it. Text cannot be retrieved later.
@@ -38,7 +38,7 @@ type Issued struct {
 	Text   string
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (k *Issued) Extension() any { return k.Record.Extension() }
 
 // Rotation requests a new key that replaces another one. The old key keeps working for GraceMs.

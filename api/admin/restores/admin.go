@@ -67,7 +67,7 @@ type SwapTerms struct {
 	ExactKeep bool
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (s *Swap) Extension() any { return &s.Terms }
 
 // Info describes a prepared or retained set, with what its databases hold now.
@@ -98,7 +98,7 @@ type Config struct {
 	Control     *control.Plane // nil if no hub is configured
 }
 
-// Admin serves restores and imports on any node. It is safe for concurrent use, and its errors are *refusal.Error.
+// Admin serves restores and imports on any node. It is safe for concurrent use, and its errors are *apierror.Error.
 type Admin struct {
 	config Config
 

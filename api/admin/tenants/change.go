@@ -28,7 +28,7 @@ type Change struct {
 	ReuseName bool `msgpack:"-"`
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (c *Change) Extension() any { return (*changeExtension)(c) }
 
 type changeExtension struct {

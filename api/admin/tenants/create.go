@@ -20,7 +20,7 @@ type Spec struct {
 	ReuseName bool `msgpack:"-"`
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (s *Spec) Extension() any { return (*specExtension)(s) }
 
 type specExtension struct {

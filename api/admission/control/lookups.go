@@ -42,7 +42,7 @@ type admission struct{ UserID, AccessKeyID string }
 // refresh names users whose limits are due.
 type refresh struct {
 	UserIDs []string
-	// Unused keeps the length of the message, which package wire does not allow to change.
+	// Unused keeps the length of the message, which peer.Marshal does not allow to change.
 	Unused []string
 }
 

@@ -28,7 +28,7 @@ type queuedLoan struct {
 	TurnNs        int64
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (r *borrowRequest) Extension() any { return &r.More }
 
 func newBorrowRequest(incarnation uint64, asks []ledger.TokenRequest) *borrowRequest {
@@ -67,7 +67,7 @@ type borrowAnswer struct {
 	} `msgpack:"-"`
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (a *borrowAnswer) Extension() any { return &a.More }
 
 func newBorrowAnswer(loans []ledger.Loan) *borrowAnswer {

@@ -96,7 +96,7 @@ func (g *Group) askSettings(ctx context.Context, nodeID string) (s NodeSettings,
 }
 
 // InvitationSettings returns the settings that a new node should get: the leader's, unless only other members have the hub or backups.
-// The result is zero if no member reports any. Errors are *refusal.Error.
+// The result is zero if no member reports any. Errors are *apierror.Error.
 func (g *Group) InvitationSettings(ctx context.Context, p tenancy.Principal) (best NodeSettings, err error) {
 	if err := g.config.Gate.Allow(p, tenancy.PermissionClusterWrite); err != nil {
 		return best, err

@@ -15,7 +15,7 @@ type owner struct {
 }
 
 // LoggedInAs is LoggedIn for a connection that counts for a tenant, until it ends or logs in for another one. It returns a
-// *refusal.Error, and changes nothing, if the tenant has its share of connections.
+// *apierror.Error, and changes nothing, if the tenant has its share of connections.
 func (c *Conn) LoggedInAs(tenant tenancy.ID) error {
 	o, s := &c.owner, c.server
 	o.mu.Lock()
@@ -42,7 +42,7 @@ func (o *owner) leave(s *Server) {
 	}
 }
 
-// Reserve counts memory that the connection is about to keep. It returns a *refusal.Error, and counts nothing, if the tenant's
+// Reserve counts memory that the connection is about to keep. It returns an *apierror.Error, and counts nothing, if the tenant's
 // connections would keep more than their share; Reserve(0) only checks that. Before a login it always succeeds, since
 // MaxLoginMessage is the bound then.
 func (c *Conn) Reserve(bytes int64) error {

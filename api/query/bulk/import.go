@@ -20,7 +20,7 @@ import (
 )
 
 // CheckImport returns an error if an import of the given size would exceed a quota. identity distinguishes the database from
-// every other, past or present, in any cluster or recovery epoch. Errors are *refusal.Error.
+// every other, past or present, in any cluster or recovery epoch. Errors are *apierror.Error.
 func (x *Transfers) CheckImport(ctx context.Context, t Transfer, growth tenancy.Usage) (identity string, err error) {
 	target, err := x.ImportTarget(ctx, t, growth)
 	return target.Identity, err
@@ -74,7 +74,7 @@ func (x *Transfers) checkQuota(registry *fsm.Registry, tenant tenancy.ID, databa
 	return nil
 }
 
-// ImportStep writes a step that the client has built, and charges it as one write. Errors are *refusal.Error.
+// ImportStep writes a step that the client has built, and charges it as one write. Errors are *apierror.Error.
 func (x *Transfers) ImportStep(ctx context.Context, t Transfer, s step.Step) (step.Receipt, error) {
 	if err := x.gate.Allow(t.Principal, tenancy.PermissionDataImport); err != nil {
 		return step.Receipt{}, err

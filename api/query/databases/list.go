@@ -17,7 +17,7 @@ type Info struct {
 	ExpiryPaused bool   `msgpack:"-"`
 }
 
-// List describes the databases that a principal may see, by name. Errors are *refusal.Error.
+// List describes the databases that a principal may see, by name. Errors are *apierror.Error.
 func (a *Admin) List(registry *fsm.Registry, p tenancy.Principal) ([]Info, error) {
 	visible, clusterPaused := admission.DatabasesFor(registry, p), a.config.Machine.Expiries().ClusterPause() != fsm.ClusterRuns
 	list := make([]Info, 0, len(visible))

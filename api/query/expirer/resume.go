@@ -15,7 +15,7 @@ func (e *Expirer) Register(t *operation.Table) {
 	e.resume = operation.Add(t, "cluster.resume_expiry", tenancy.PermissionClusterWrite, e.resumeOnLeader)
 }
 
-// Resume ends the cluster's pause of expiry. Pauses of single databases stay. Errors are *refusal.Error.
+// Resume ends the cluster's pause of expiry. Pauses of single databases stay. Errors are *apierror.Error.
 func (e *Expirer) Resume(ctx context.Context, p tenancy.Principal) (none types.ExpiryResumption, err error) {
 	if _, err := e.config.Gate.Registry(ctx, p, tenancy.PermissionClusterWrite); err != nil {
 		return none, err

@@ -29,7 +29,7 @@ type StagedSet struct {
 // NewSet returns an empty set. The caller must close it.
 func (s *Staging) NewSet(tenant tenancy.ID) *StagedSet { return &StagedSet{store: s, tenant: tenant} }
 
-// Append keeps what fill writes. Errors are those of fill, to which the writer returns a *apierror.Error if there is no room.
+// Append keeps what fill writes. Errors are those of fill, to which the writer returns an *apierror.Error if there is no room.
 func (s *StagedSet) Append(fill func(io.Writer) error) (*io.SectionReader, error) {
 	start := s.Bytes()
 	if err := fill((*appender)(s)); err != nil {

@@ -24,7 +24,7 @@ type Config struct {
 // entryBytes is the most memory of an entry of a record, with its part of an answer.
 const entryBytes = 2 << 10
 
-// Runner applies migrations. It is safe for concurrent use, and its errors are or wrap *refusal.Error.
+// Runner applies migrations. It is safe for concurrent use, and its errors are or wrap *apierror.Error.
 type Runner struct{ config Config }
 
 // New returns a runner.

@@ -161,5 +161,5 @@ type SummaryMore struct {
 	DatabaseID string
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (s *Summary) Extension() any { return &s.More }

@@ -28,7 +28,7 @@ type client struct {
 	outcomes *resolver
 }
 
-// send forwards a step to a node. leader.ErrNotTaken means that the step certainly did not start there, and a *apierror.Error is
+// send forwards a step to a node. leader.ErrNotTaken means that the step certainly did not start there, and an *apierror.Error is
 // that node's response. After any other error the outcome is unknown. load accounts for the rows, and may be nil.
 func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Principal, sink statement.Sink, load *running.Load) (stepResponse, error) {
 	ctx, onLeader := phase.Enter(ctx, phase.Leader)

@@ -67,7 +67,7 @@ type TxHopMore struct {
 	Span string `msgpack:",omitempty"`
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (s *TxHop) Extension() any { return &s.More }
 
 // stepResponse is the response to a step. Which field is set depends on the kind of the step.
@@ -82,7 +82,7 @@ type stepResponse struct {
 	} `msgpack:"-"`
 }
 
-// Extension implements wire.Extended.
+// Extension implements peer.Extended.
 func (a *stepResponse) Extension() any { return &a.More }
 
 // statementStep encodes a statement for the node where its transaction lives.

@@ -23,7 +23,7 @@ var (
 	errBeyondQuota = apierror.New(apierror.Overloaded, "memory: the views of the database's data roles that are being built would take more than the tenant's max_storage_bytes allows")
 )
 
-// Pin is fsm.StateMachine.Pin for a caller. It also returns a *apierror.Error if the caller's role is missing or paused, or if there is no
+// Pin is fsm.StateMachine.Pin for a caller. It also returns an *apierror.Error if the caller's role is missing or paused, or if there is no
 // room for its view.
 func (c *Cache) Pin(ctx context.Context, p tenancy.Principal, database fsm.Database) (fsm.Pinned, error) {
 	if p.Restricted() {

@@ -43,7 +43,7 @@ type writer struct {
 	receipt Receipt
 }
 
-// Apply writes a step. If a record fails it, the error is a *apierror.Error whose Position.Line counts the records from 1.
+// Apply writes a step. If a record fails it, the error is an *apierror.Error whose Position.Line counts the records from 1.
 func Apply(s Step, writeQueue WriteQueue) (Receipt, error) {
 	d, err := newDecoder(s.Data)
 	if err != nil {

@@ -1,6 +1,6 @@
 // Package bookmark seals a log position for one tenant (R6).
 //
-// A bookmark is a token of package seal with a version, the recovery epoch and the index. Clients never see a raw index.
+// A bookmark is a sealed token (seal.go) with a version, the recovery epoch and the index. Clients never see a raw index.
 package bookmark
 
 import (

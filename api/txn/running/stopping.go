@@ -10,14 +10,14 @@ import (
 
 // This file tells the frontends how far an ordinary stop of their node has come.
 //
-//	Begin       new requests are refused, and those in progress run on
-//	EndGrace    statements that still run or wait are cancelled, early enough to be answered
-//	GiveUp      commits and other cells are no longer waited for: their outcome is unknown
+//	Begin      new requests are refused, and those in progress run on
+//	EndGrace   statements that still run or wait are cancelled, early enough to be answered
+//	GiveUp     commits and other cells are no longer waited for: their outcome is unknown
 //
 // Invariant: Err reaches a client only for a request that had no effect, since clients retry it.
 
 // ErrStopping refuses a request, or is the cause of its cancellation. It is a plain error, so that an unknown outcome which wraps it takes
-// precedence when package refusal explains it.
+// precedence when package apierror explains it.
 var ErrStopping = apierror.Sentinel(apierror.Draining, "this node is stopping: send the request to another node")
 
 // StopStages is the progress of one node's stop. It is safe for concurrent use.

@@ -9,7 +9,7 @@ import (
 // peopleEach is the number of nodes that each tenant has for reads.
 const peopleEach = 10
 
-// TenantWorkload is one kind of request. Names, statements and numbers of clients are those of package workload.
+// TenantWorkload is one kind of request. Names, statements and numbers of clients are those of workload.go.
 type TenantWorkload struct {
 	Name string
 	// Clients is how many usually send it at once.

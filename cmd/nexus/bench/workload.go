@@ -12,10 +12,10 @@ import (
 //
 // A walk:
 //
-//	NewWorkload         makes a workload of the table in workload.go, from fixed seeds: people.go, writes.go, searches.go
-//	Data        the statements that fill an empty database for it
-//	Connect     a Crowd of clients with its requests
-//	Crowd       Verify compares answers with the generator's; Run measures
+//	NewWorkload   makes a workload of the table in workload.go, from fixed seeds: workloadpeople.go, workloadwrites.go, workloadsearches.go
+//	Data          the statements that fill an empty database for it
+//	Connect       a Crowd of clients with its requests
+//	Crowd         Verify compares answers with the generator's; Run measures
 //
 // A new workload is a row in that table and a line in docs/COMMANDS.md.
 //

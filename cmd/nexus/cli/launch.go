@@ -12,8 +12,8 @@ import (
 
 // This file starts and stops the node processes of "nexus dev".
 //
-//	startNodeProcess      starts a process with its output in a log file and a pipe as its standard input
-//	nodeProcess    its pid, its exit, Stop
+//	startNodeProcess   starts a process with its output in a log file and a pipe as its standard input
+//	nodeProcess        its pid, its exit, Stop
 //
 // Invariants: a node stops when its launcher ends for any reason, since that closes the pipe; a process that died is reported
 // and never restarted.

@@ -12,8 +12,8 @@ import (
 
 // The code in script*.go reads the statements of a Cypher script from a stream.
 //
-//	Splitter   takes line after line, as a shell gets them, and tells whether the text is unfinished
-//	ScriptReader     pulls statement after statement from a file
+//	Splitter       takes line after line, as a shell gets them, and tells whether the text is unfinished
+//	ScriptReader   pulls statement after statement from a file
 //
 // A statement ends at a semicolon outside strings, backticks and comments, as the parser's own lexer sees them. A line that
 // begins with a colon between two statements is a command for the program that reads, such as :begin.

@@ -203,7 +203,7 @@ func (c Config) library(notify chan<- bool) *hraft.Config {
 	l.LeaderLeaseTimeout = c.Factor.Scale(protocol.LeaseTimeout)
 	l.CommitTimeout = cmp.Or(c.CommitTimeout, c.Factor.Scale(protocol.CommitTimeout))
 	l.MaxAppendEntries = protocol.MaxAppendEntries
-	l.SnapshotInterval = never // package compaction triggers snapshots (R26)
+	l.SnapshotInterval = never // package maintenance triggers snapshots (R26)
 	l.SnapshotThreshold = math.MaxUint64
 	l.NoSnapshotRestoreOnStart = true
 	l.ShutdownOnRemove = false // a removed node keeps answering, to say that it was removed

@@ -8,9 +8,9 @@
 //	Image.Seed     the image as the first state of a new cluster's nodes
 //	Survivor       a stopped node: where its log ends, and Recover, which makes it a cluster of one
 //
-// A file or folder of backups may be in a bucket (package storage), and may be a node's backup.target (package catalog).
+// A file or folder of backups may be in a bucket (package storage), and may be a node's backup.target.
 //
-// Nothing is written to where it is meant to stay before all of it was read and checked. Under package supervise, a full
+// Nothing is written to where it is meant to stay before all of it was read and checked. Under Supervise, a full
 // disk or an interruption ends the command and leaves no temporary files.
 //
 // It must never know flags, output formats, or a running cluster.

@@ -19,8 +19,8 @@ import (
 
 // The code in staging*.go copies the files of LOAD CSV to the node's disk before a query reads them.
 //
-//	Staging.Fetch   reads a URL: from the tenant's directory (directory.go), or from a listed host (download.go, hosts.go)
-//	StagedSet           the copies of one statement, unpacked, in a file without a name
+//	Staging.Fetch   reads a URL: from the tenant's directory (stagingdirectory.go), or from a listed host (stagingdownload.go, staginghosts.go)
+//	StagedSet       the copies of one statement, unpacked, in a file without a name
 //
 // A query reads only copies. So it never waits for a network while it holds a write queue or a processor, and sees the same bytes
 // when it runs again.

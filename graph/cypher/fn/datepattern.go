@@ -11,8 +11,8 @@ import (
 // The code in datepattern*.go reads dates, times and durations by a pattern, as date('31.01.2027', 'dd.MM.yyyy') and its relatives do.
 //
 // The patterns of dates and times follow Java's DateTimeFormatter, with English names and weeks that begin on Sunday. Parse
-// compiles a pattern into elements (pattern.go), lets each read a field from the text (scan.go, zone.go), and resolves the fields
-// into a date and a time of day (resolve.go). Durations have simpler patterns of their own (duration.go).
+// compiles a pattern into elements (datepatterncompile.go), lets each read a field from the text (datepatternscan.go, datepatternzone.go), and resolves the fields
+// into a date and a time of day (datepattern.go). Durations have simpler patterns of their own (duration.go).
 //
 // Invariants: a pattern has at most maxDatePatternBytes, and bounds the memory; the time is linear in the pattern and the text.
 //

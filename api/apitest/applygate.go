@@ -8,9 +8,6 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// The code in slowmachine*.go lets tests delay a node's state machine or corrupt its store. No product code
-// imports it.
-
 // ApplyGate pauses a node's state machine: while it is held, the log is replicated but no entry is applied.
 type ApplyGate struct {
 	mu      sync.Mutex

@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// The code in statisticstable*.go counts the queries that have run on this node, by database and shape, for the last one to two hours.
+// A StatisticsTable counts the queries that have run on this node, by database and shape, for the last one to two hours.
 //
 // A shape's figures are kept in two generations. When an hour ends, the older one is dropped. Hours count from the table's
 // creation on the monotonic clock, so a change of the node's time has no effect.
