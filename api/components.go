@@ -2,12 +2,12 @@ package api
 
 import (
 	"github.com/hivellm/nexus/api/admin/keys"
-	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admin/restores"
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/cells"
 	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/api/cluster/operation"
+	"github.com/hivellm/nexus/api/cluster/plans"
 	"github.com/hivellm/nexus/api/query/changes"
 	"github.com/hivellm/nexus/tenancy"
 )

@@ -11,7 +11,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/hivellm/nexus/api/admin/health"
-	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/admission/control"
@@ -23,6 +22,7 @@ import (
 	"github.com/hivellm/nexus/api/cells"
 	"github.com/hivellm/nexus/api/cluster/digest"
 	"github.com/hivellm/nexus/api/cluster/members"
+	"github.com/hivellm/nexus/api/cluster/plans"
 	"github.com/hivellm/nexus/api/frontend/lifecycle"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/query"

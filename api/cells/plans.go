@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/cluster/plans"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admission/meter"
 	"github.com/hivellm/nexus/api/admission/oauth"
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/cluster/plans"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/api/txn/writequeue"

@@ -12,7 +12,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/txn/running"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/graph"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/raft/peer"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/bulk"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/query/idempotency"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"

@@ -3,7 +3,7 @@ package rest
 import (
 	"net/http"
 
-	"github.com/hivellm/nexus/api/admin/plans"
+	"github.com/hivellm/nexus/api/cluster/plans"
 	"github.com/hivellm/nexus/api/types"
 )
 

@@ -5,10 +5,10 @@ import (
 	"math"
 	"net/http"
 
-	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admin/tenants"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/cells"
+	"github.com/hivellm/nexus/api/cluster/plans"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/tenancy"
 )

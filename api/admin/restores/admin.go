@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	"github.com/hivellm/nexus/api/admin/plans"
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/admission/control"
 	"github.com/hivellm/nexus/api/cells"
 	"github.com/hivellm/nexus/api/cluster/operation"
+	"github.com/hivellm/nexus/api/cluster/plans"
 	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/api/txn/writequeue"
 	"github.com/hivellm/nexus/fsm"

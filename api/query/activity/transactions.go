@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/cluster/members"
-	"github.com/hivellm/nexus/api/leader/forward"
 	"github.com/hivellm/nexus/api/query/databases"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/txn/lock"
 	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/api/txn/tx"

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/hivellm/nexus/api/apierror"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/raft/peer"
 )
 

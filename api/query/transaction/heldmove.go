@@ -9,7 +9,7 @@ import (
 
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/txn/tx"
 	"github.com/hivellm/nexus/api/txn/writequeue"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hivellm/nexus/api/codec/answer"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/txn/tx"
 	"github.com/hivellm/nexus/graph/cypher"

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/cluster/members"
 	"github.com/hivellm/nexus/api/leader"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/api/txn/running"

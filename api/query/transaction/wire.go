@@ -2,7 +2,7 @@ package transaction
 
 import (
 	"github.com/hivellm/nexus/api/codec/answer"
-	"github.com/hivellm/nexus/api/leader/forward"
+	"github.com/hivellm/nexus/api/query/forward"
 	"github.com/hivellm/nexus/api/query/loadcsv"
 	"github.com/hivellm/nexus/api/query/statement"
 	"github.com/hivellm/nexus/graph/cypher"

@@ -42,7 +42,7 @@ var Table = []Threshold{
 	{"api/transfer/keys.go", "lookupPage", 3, "an import reads another page of keys"},
 	{"api/cells/publish.go", "routesTogether", 2, "a cell publishes in another call"},
 	{"api/cells/examine.go", "holdingsScanned", 2, "the home compares in another call"},
-	{"api/leader/forward/relayvalues.go", "largeParameters", 32, "encoding parameters is scheduled like a query"},
+	{"api/query/forward/relayvalues.go", "largeParameters", 32, "encoding parameters is scheduled like a query"},
 	{"api/query/statement/parse.go", "longQueryBytes", 64, "parsing is scheduled like a query"},
 
 	// Files and caches.
