@@ -79,13 +79,12 @@ func TestBatches_EndBetweenTwo(t *testing.T) {
 		}
 		stuck := run(n, s.key, "batches", statement.Request{Query: stuckAfter, Parameters: rows(3)})
 		apitest.WaitFor(t, "three batches", func() bool { return s.count(t, s.third, "Stuck") == []string{"[5]", "[10]"}[i] })
-		killed := time.Now()
 		for _, q := range listed(t, s.Cluster, n, 1) {
 			if err := n.Service.Activity().Kill(t.Context(), s.Operator(t, n), q.ID); err != nil {
 				t.Fatal(err)
 			}
 		}
-		afterBatches(t, endedWith(t, stuck, killed, apierror.QueryKilled), apierror.QueryKilled, 3)
+		afterBatches(t, stoppedWith(t, stuck, apierror.QueryKilled), apierror.QueryKilled, 3)
 	}
 }
 
@@ -95,7 +94,7 @@ func TestBatches_ALostAnswerIsNotRepeated(t *testing.T) {
 	lost := run(s.follower, s.key, "batches", statement.Request{Query: stuckAfter, Parameters: value.NewMap([]string{"rows"}, []value.Value{value.Int(1)})})
 	apitest.WaitFor(t, "a batch", func() bool { return s.count(t, s.third, "Stuck") == "[1]" })
 	s.Links.Sever(s.follower.Name, s.leader.Name)
-	endedWith(t, lost, time.Now(), apierror.UnknownOutcome)
+	endedWith(t, lost, apierror.UnknownOutcome)
 	if got := s.count(t, s.follower, "Stuck"); got != "[1]" {
 		t.Errorf("got %s nodes, want 1: the query ran again", got)
 	}

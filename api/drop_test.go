@@ -80,15 +80,14 @@ func TestDrop_EndsWhatRuns(t *testing.T) {
 		if err := one.drop(); err != nil {
 			t.Fatal(err)
 		}
-		dropped := time.Now()
 		for _, r := range started {
 			r.what += " in a dropped " + one.what
-			endedWith(t, r, dropped, apierror.NotFound)
+			stoppedWith(t, r, apierror.NotFound)
 		}
 		if err := leader.Service.Activity().Kill(t.Context(), c.Operator(t, leader), listed(t, c, leader, 1)[0].ID); err != nil {
 			t.Fatal(err)
 		}
-		endedWith(t, survivor, time.Now(), apierror.QueryKilled)
+		stoppedWith(t, survivor, apierror.QueryKilled)
 	}
 }
 

@@ -2,6 +2,8 @@ package api_test
 
 import (
 	"errors"
+	"runtime"
+	"syscall"
 	"testing"
 	"time"
 
@@ -15,8 +17,30 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// endedWith waits for the end of a query, and checks how it ended after the event at since.
-func endedWith(t *testing.T, r *running, since time.Time, code apierror.Code) *apierror.Error {
+// maxWorkAfterStop is the processor time that each of the test's processors may spend until a stopped query has ended.
+const maxWorkAfterStop = time.Second
+
+func processorTime(t *testing.T) time.Duration {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		t.Fatal(err)
+	}
+	return time.Duration(usage.Utime.Nano())
+}
+
+// stoppedWith is endedWith for a query that was just stopped. It checks the work until its end, which a busy machine does not change.
+func stoppedWith(t *testing.T, r *running, code apierror.Code) *apierror.Error {
+	t.Helper()
+	before := processorTime(t)
+	refused := endedWith(t, r, code)
+	if used := (processorTime(t) - before) / time.Duration(runtime.NumCPU()); used > maxWorkAfterStop && !size.RaceDetector {
+		t.Errorf("%s ended only after %v of work on each processor", r.what, used)
+	}
+	return refused
+}
+
+// endedWith waits for the end of a query, and checks its error.
+func endedWith(t *testing.T, r *running, code apierror.Code) *apierror.Error {
 	t.Helper()
 	var refused *apierror.Error
 	select {
@@ -27,9 +51,6 @@ func endedWith(t *testing.T, r *running, since time.Time, code apierror.Code) *a
 		}
 	case <-time.After(apitest.Patience):
 		t.Fatalf("%s is still running", r.what)
-	}
-	if took := time.Since(since); took > time.Second {
-		t.Logf("%s ran for another %v, which is too long unless the machine is busy", r.what, took)
 	}
 	return refused
 }
@@ -84,14 +105,13 @@ func TestQueries_AreListedAndKilledFromAnyNode(t *testing.T) {
 	if _, _, err := follower.Service.Activity().List(t.Context(), apitest.Authenticate(t, follower, key)); !isCode(err, apierror.FunctionNotAllowed) {
 		t.Errorf("listing with a tenant's key: got %v, want FUNCTION_NOT_ALLOWED", err)
 	}
-	killed := time.Now()
 	for _, q := range list {
 		if err := follower.Service.Activity().Kill(t.Context(), operator, q.ID); err != nil {
 			t.Errorf("kill %s: %v", q.ID, err)
 		}
 	}
 	for _, r := range queries {
-		endedWith(t, r, killed, apierror.QueryKilled)
+		stoppedWith(t, r, apierror.QueryKilled)
 	}
 	for _, id := range []string{list[0].ID, "x", "x.1", list[0].ID + "0"} {
 		if err := follower.Service.Activity().Kill(t.Context(), operator, id); !isCode(err, apierror.NotFound) {
@@ -134,9 +154,8 @@ func TestQueries_EndWithTheRightToRun(t *testing.T) {
 		if err := one.take(account, key); err != nil {
 			t.Fatal(err)
 		}
-		taken := time.Now()
-		endedWith(t, read, taken, one.code)
-		endedWith(t, write, taken, one.code)
+		stoppedWith(t, read, one.code)
+		stoppedWith(t, write, one.code)
 	}
 }
 
@@ -157,11 +176,10 @@ func TestQueries_RefusesOneTooMany(t *testing.T) {
 	wantSaid(t, "one too many", err, apierror.Overloaded, "queries")
 	must(t, n, other, "RETURN 1 AS x")
 	for _, state := range []string{"waiting", "running"} {
-		killed := time.Now()
 		if err := n.Service.Activity().Kill(t.Context(), operator, queryIn(t, n, operator, state)); err != nil {
 			t.Errorf("kill the one %s: %v", state, err)
 		}
-		endedWith(t, under[state], killed, apierror.QueryKilled)
+		stoppedWith(t, under[state], apierror.QueryKilled)
 	}
 	must(t, n, key, "RETURN 1 AS x")
 }
@@ -225,7 +243,7 @@ func TestLimits_AreNamedAtEveryDoor(t *testing.T) {
 			{small, "memory of a write", "WITH reduce(t = 'x', k IN range(1, 10) | t + t) AS t UNWIND range(1, 1000000) AS i WITH collect(t + i) AS l CREATE (:Never {n: size(l)})", 0, "max_query_memory_bytes", 1 << 20},
 		} {
 			principal, request := apitest.Authenticate(t, n, one.key), statement.Request{Query: one.query, Timeout: one.timeout}
-			refused := endedWith(t, run(n, one.key, one.what, request), time.Now(), apierror.QueryLimitExceeded)
+			refused := endedWith(t, run(n, one.key, one.what, request), apierror.QueryLimitExceeded)
 			if refused.Quota != one.quota || refused.Limit != one.limit {
 				t.Errorf("%s on %s: got %s %d (%s), want %s %d", one.what, n.Name, refused.Quota, refused.Limit, refused.Detail, one.quota, one.limit)
 			}

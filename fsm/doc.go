@@ -1,12 +1,18 @@
 // Package fsm is the replicated state machine. It applies committed Raft log entries to the store, and publishes the
 // resulting state to readers as immutable snapshots.
 //
+// All nodes must reach the same state from the same log, whatever their clocks, their memory and their speed. So every decision that a
+// client can see is made here, from the entry and the stored state alone.
+//
+// An example: a tenant may store 100 nodes, and has 99. Two of its databases each create one, and both writes enter the log. Every node
+// applies the first and refuses the second with the same quota error, whether or not it has either database in memory.
+//
 // # Overview
 //
 //	Open, Load            open the store; tenants, keys and databases are read while Raft elects a leader
-//	StateMachine.DryRun        applies a write in memory before it is proposed; a panic becomes the query's error (R12)
-//	StateMachine.Encode, Pack  encode commands for proposing, within the cluster's feature level (package command)
-//	StateMachine.ApplyBatch    skips entries that are already applied; passes each command to a component of batch (apply.go)
+//	DryRun                applies a write in memory before it is proposed; a panic becomes the query's error (R12)
+//	Encode, Pack          encode commands for proposing, within the cluster's feature level (package command)
+//	ApplyBatch            skips entries that are already applied; passes each command to a component of batch (apply.go)
 //	 ├ computeAhead       on a follower, first computes the writes of different databases in parallel (ahead.go)
 //	 ├ writes             checks tenant, database, idempotency key, term, base version and quotas, then writes records
 //	 ├ parts              stages one part of a large write, invisible until the last (multipart.go, layers.go)
@@ -16,17 +22,17 @@
 //	 ├ imports            fills a hidden tenant, and admits it under its identity (imports.go, admission.go, identities.go)
 //	 ├ records            merges what the service knows of each tenant: its names, suspensions and keys (record*.go)
 //	 ├ streams            trims the events of change streams (streams.go)
-//	 ├ ledger             updates the usage ledger by the rules of tenancy/ledger (Machine.Ledger)
+//	 ├ ledger             updates the usage ledger by the rules of tenancy/ledger (StateMachine.Ledger)
 //	 ├ hub, billing       turn HiveHub's users and keys into tenants and API keys, and usage into reports (hub*.go)
 //	 └ commit             stores data, index and term atomically; then publishes versions, watch outcomes and the index
-//	StateMachine.Pin           returns a database's applied version, loading it on first use and preventing its eviction
-//	StateMachine.Writable      is like Pin, but also waits for the indexes that constraints need
+//	Pin                   returns a database's applied version, loading it on first use and preventing its eviction
+//	Writable              is like Pin, but also waits for the indexes that constraints need
 //	Snapshot, Restore     stream store checkpoints, which are verified before CURRENT points at them (R23–R25)
 //
 // # Components
 //
-// Machine applies the log and owns the store. Each component owns its own state, and is reached by the method of
-// Machine with its name:
+// StateMachine applies the log and owns the store. Each component owns its own state, and is reached by the method of
+// StateMachine with its name:
 //
 //	GraphCache    loads, pins and evicts databases within the memory budget (R21)
 //	Cache        keeps images and journals of large databases on disk, from which GraphCache loads them quickly
@@ -136,7 +142,7 @@
 //   - The databases in memory stay within the memory budget, unless pinned tenants exceed it.
 //   - The behaviour of Apply changes only with the cluster's feature level. An entry that only a newer release can
 //     decode stops the node with an error that names its index.
-//   - Locks are acquired in this order: Machine.handles, the scrubber's lock, StateMachine.apply, then any other.
+//   - Locks are acquired in this order: StateMachine.handles, the scrubber's lock, StateMachine.apply, then any other.
 //
 // This package must not depend on Cypher, client protocols, the system clock, or which node is the leader.
 package fsm

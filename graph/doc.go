@@ -1,5 +1,11 @@
 // Package graph is the property graph: immutable versions, private drafts, and the application of changes.
 //
+// Readers must never wait for a writer, and a write must cost little more than what it changes. So versions are immutable, and share their pages.
+//
+// An example: a query reads version 7 while a write sets a property of node 5. The write's draft copies the page of node 5, and the path to
+// it, and records one operation. Version 8 shares all other pages with version 7, in which the query still sees the old value. A follower
+// applies the operation to its own version 7, and reaches the same digest.
+//
 // Overview: Load builds a [Graph] from a database's records, a version that any number of goroutines can read without a
 // lock. NewDraft creates a private version on top of it. The draft's methods change pages that the draft owns, copying each
 // page of the base once, and record what they did as operations. Graph() freezes the current state: later writes copy again,

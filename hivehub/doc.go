@@ -14,6 +14,9 @@
 //	Reconciler           on the leader, in the extended contract: pulls users and keys, proposes changes, reports usage, looks up unknown keys
 //	devhub               a working HiveHub for development and tests
 //
+// An example: HiveHub lowers a user's quota. The leader learns that with its next pull, and proposes the new row. Every node enforces the
+// quota once it has applied that entry. While the hub cannot be reached, the nodes go on with the last row, so no request waits for the hub.
+//
 // Invariants: the hub's data becomes state only as a [Change], a [Poll] or an [Update] in the log; an older row never replaces a newer one
 // ([UserRow.Supersedes]); a cursor moves only together with the rows of its page; a response about another tenant is an
 // error; bodies, pages, queues and caches are bounded; the service key prints as "***"; no goroutine outlives Close or Run.

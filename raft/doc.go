@@ -4,20 +4,14 @@
 // [Node] is the entry point. It creates the components in its subdirectories (wiring.go), starts and stops them in order (node.go), and
 // delegates to them. Each component owns its state, states its invariants in its doc.go, and uses only those listed above it:
 //
-//	protocol, lifetime   shared names, errors and timeouts; the node's context and goroutines
-//	retention            keeps the log for members and archives that are behind (R26)
-//	replication          the leader's record of each member's progress
-//	transport            Raft's RPCs over the peer port
-//	engine               the instance of hashicorp/raft, which is rebuilt after two known faults
-//	network              the peer port, gossip, addresses and calls; detects this node's removal
-//	survey               the members' status, disks (R28) and clocks (R29)
-//	leadership           opens terms (R1) and transfers leadership
-//	readindex            read indexes, leases and staleness (R3, R4, R5)
-//	membership           joins, promotions, demotions and removals
-//	discovery            bootstraps or joins a cluster
-//	greeting             detects an outdated copy of the data directory
-//	repair               replaces damaged log entries
-//	compaction           snapshots and truncates the log (R26)
+//	protocol      shared names, errors and timeouts; the node's context and goroutines
+//	retention     each member's progress, and the log that members and archives still need (R26)
+//	network       the peer port, gossip, addresses, calls and Raft's RPCs; detects this node's removal
+//	engine        the instance of hashicorp/raft, which is rebuilt after two known faults
+//	survey        the members' status, disks (R28) and clocks (R29)
+//	leadership    opens terms (R1), transfers leadership, and finds read indexes (R3, R4, R5)
+//	membership    bootstraps, joins, promotions and removals; detects an outdated copy of the data directory
+//	maintenance   snapshots and truncates the log (R26), and replaces damaged entries
 //
 // The life of a node:
 //

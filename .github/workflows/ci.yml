@@ -31,3 +31,14 @@ jobs:
           persist-credentials: false
       - run: make inputs
       - run: .ci/${{ matrix.command }}
+
+  vulnerabilities:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    container:
+      image: golang:1.27-trixie
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...

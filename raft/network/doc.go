@@ -1,5 +1,5 @@
 // Package network owns a node's endpoints: the peer port's listener and client (package peer) and gossip. It resolves node ids
-// to addresses, carries calls between nodes, and detects that this node was removed from the cluster.
+// to addresses, carries calls and Raft's RPCs (transport.go) between nodes, and detects that this node was removed from the cluster.
 //
 // A standalone node has no endpoints. Registering a method then does nothing, and calls fail with protocol.ErrAlone.
 //

@@ -1,5 +1,6 @@
 // Package protocol has the definitions that the components of package raft share: the names and error codes of their peer
-// methods, their errors, and Raft's timeouts. Names and codes are part of the wire format and must not change.
+// methods, their errors, Raft's timeouts, and the Lifetime of a node's goroutines.
+// Names and codes are part of the wire format and must not change.
 package protocol
 
 import (

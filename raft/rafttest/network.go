@@ -1,4 +1,4 @@
-// Package rafttest carries gossip without sockets, for nodes in virtual time. No product code imports it.
+// Package rafttest gives tests ports on loopback, and gossip without sockets for nodes in virtual time. No product code imports it.
 package rafttest
 
 import (

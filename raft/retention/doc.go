@@ -6,6 +6,9 @@
 //	holds.go     which holds count, and how far the log may be truncated
 //	members.go   when the hold of a member begins, advances and ends
 //	pace.go      speeds, estimates, and the slowing of writers
+//
+// replication.go records how well each member receives the log.
+//
 //	sizes.go     the size of the log from an entry on
 //
 // Invariants: a hold only delays truncation, so safety never depends on it. It does not count if its reader makes no progress, its

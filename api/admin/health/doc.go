@@ -5,6 +5,7 @@
 //	Monitor.Collect    the same facts as metrics
 //	Monitor.Watch      logs changes of the cluster's condition
 //	Probe              the address for balancers, which needs no key
+//	Top                ranks tenants by their load, size or usage
 //
 // A new check is a row in checks.go and one in docs/HEALTH.md. A new metric is a line in metrics.go and one in
 // docs/reference/metrics.md.

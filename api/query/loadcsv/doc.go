@@ -1,7 +1,7 @@
 // Package loadcsv provides the files that a statement reads with LOAD CSV.
 //
 // The origin is the node that received the statement from the client. It accepts uploads or fetches URLs, copies them to its
-// disk (api/query/loadcsv), and charges the tenant for their size. If the statement is forwarded, the executing node copies
+// disk (staging.go), and charges the tenant for their size. If the statement is forwarded, the executing node copies
 // the files from the origin over the peer method api.file.
 //
 //	Store    one per node: the staging area, and the registry of the statements for which this node is the origin

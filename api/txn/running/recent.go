@@ -15,8 +15,6 @@ import (
 //
 // Invariants: memory is proportional to the number of tenants that were active in the last few minutes. Counting allocates
 // only for a tenant that was not.
-//
-// It depends on nothing but package tenancy.
 
 const (
 	// bucketLength is the resolution of the counters. Buckets are aligned to the wall clock, so all nodes agree on them.

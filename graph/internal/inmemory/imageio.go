@@ -1,7 +1,7 @@
 package inmemory
 
 // This file declares how vector and full-text indexes write themselves into the image of a version, and read themselves back.
-// Package graph implements both sides, and keeps their errors.
+// The package graph implements both sides, and keeps their errors.
 
 // ImageWriter writes an image. After an error it drops what it gets.
 type ImageWriter interface {

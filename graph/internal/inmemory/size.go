@@ -1,4 +1,5 @@
-// Package inmemory estimates what objects take on the heap.
+// Package inmemory has what a graph and its indexes share about their form in memory: the heap size of objects, and the reader and
+// writer of images.
 package inmemory
 
 import (

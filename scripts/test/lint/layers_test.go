@@ -5,39 +5,61 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
 
 const module = "github.com/hivellm/nexus"
 
-// layers assigns packages to layers. Imports point down only, and packages on the same layer do not import each other.
-// The subfolders of a package belong to it, unless they are listed themselves.
-var layers = map[string]int{
-	"cmd/nexus":    7,
-	"api/rest":     6,
-	"api/bolt":     6,
-	"api/rpc":      6,
-	"mcp":          6,
-	"api":          5,
-	"raft":         4,
-	"graph/cypher": 3,
-	"fsm":          3,
-	"graph":        2,
-	"graph/store":  1,
-	"hivehub":      1,
-	"graph/value":  0,
-	"tenancy":      0,
+// layers assigns folders to layers, as the table in ARCHITECTURE.md does. Imports point down only, and folders on the same layer do not
+// import each other. The subfolders of a folder belong to it, unless they are listed themselves.
+var layers = readLayers()
 
-	"api/apierror": -1,
-	"api/types":    -2,
+// layerRow matches a row of that table: the layer, the folders, and what belongs there.
+var layerRow = regexp.MustCompile("(?m)^\\| (-?\\d+) \\| `(.*?)` \\| \\S")
 
-	"graph/internal/recordkey": 0,
-	"graph/phase":              0,
-	"raft/files":               0,
+func readLayers() map[string]int {
+	page, err := os.ReadFile("../../../docs/ARCHITECTURE.md")
+	if err != nil {
+		panic(err)
+	}
+	all := map[string]int{}
+	for _, row := range layerRow.FindAllStringSubmatch(string(page), -1) {
+		for folder := range strings.SplitSeq(row[2], "`, `") {
+			all[folder], _ = strconv.Atoi(row[1]) // the pattern has matched a number
+		}
+	}
+	return all
+}
+
+// maxPackages and maxAPIFolders keep the tree small enough to learn. The first does not count scripts.
+const maxPackages, maxAPIFolders = 150, 22
+
+func TestLaws_EveryFolderOfAPIHasALayer(t *testing.T) {
+	packages, folders := 0, map[string]bool{}
+	for _, p := range listPackages(t) {
+		path := strings.TrimPrefix(p.ImportPath, module+"/")
+		if !within(path, "scripts") {
+			packages++
+		}
+		if parts := strings.Split(path, "/"); parts[0] == "api" && len(parts) > 1 {
+			folders["api/"+parts[1]] = true
+		}
+	}
+	for folder := range folders {
+		if _, listed := layers[folder]; !listed && !slices.Contains(free, folder) {
+			t.Errorf("%s has no row in ARCHITECTURE.md", folder)
+		}
+	}
+	if packages > maxPackages || len(folders) > maxAPIFolders {
+		t.Errorf("there are %d packages and %d folders in api, want at most %d and %d", packages, len(folders), maxPackages, maxAPIFolders)
+	}
 }
 
 // free lists folders outside the layers: tools that use the product. The product never imports them.
@@ -103,6 +125,8 @@ func TestLaws_CanFail(t *testing.T) {
 		{"graph/value", module + "/graph"},
 		{"tenancy", module + "/graph/value"},
 		{"api/rest", module + "/mcp"},
+		{"api/admission/meter", module + "/api/query"},
+		{"api/apierror", module + "/fsm"},
 		{"api", module + "/graph/store"},
 		{"api/txn/writequeue", module + "/scripts/test/planted"},
 	} {

@@ -2,7 +2,7 @@
 //
 // A file appears under its name only when it is complete. Errors name the location and never contain a credential.
 //
-// It must never know what the files hold.
+// catalog.go says which files a target has. The package must never know what a backup holds.
 package storage
 
 import (
