@@ -13,9 +13,9 @@ import (
 // An example: a disk has 20 MiB left, and a tenant deletes 60 MiB of documents. The write ends the stream, which also frees its earlier
 // events. Readers get CURSOR_INVALID. An update with as many events would have been refused, and the stream would go on.
 
-// eventCopies is how often a disk holds an event at first: in the Raft log, and in the store. The room that compactions need is
+// diskCopies is how often a disk holds new data or an event at first: in the Raft log, and in the store. The room that compactions need is
 // set aside already (reserve.Reserve.SetCompactionBytes).
-const eventCopies = 2
+const diskCopies = 2
 
 // errNoRoomForEvents means that the disks have filled while a delete wrote its events. Run executes it again without them.
 var errNoRoomForEvents = errors.New("the disks have no room for the events of the write")
@@ -33,10 +33,32 @@ func (l *writeQueue) checkCapacity(base *graph.Graph, p graph.Part) error {
 			return err
 		}
 	}
+	if err := l.claimForGrowth(&p.Changes, before, on, after); err != nil {
+		return err
+	}
 	if err := l.claimForEvents(before, on, after); err != nil {
 		return err
 	}
 	return l.set.config.Machine.Indexer().AwaitRoom(l.alive, l.place, base, p.Built)
+}
+
+// claimForGrowth claims room for the data that a write or its part adds between two versions. The state of a follower's disk is a second
+// old, and a tenant can send more than its reserve in that time. Index entries count as storage, but take no room on a disk, so the size
+// of the changes bounds the claim.
+func (l *writeQueue) claimForGrowth(changes *graph.Changes, base, from, to graph.Meta) error {
+	if to.Bytes <= max(base.Bytes, from.Bytes) {
+		return nil
+	}
+	return l.set.config.Node.ClaimRoom(l.place.Tenant, diskCopies*min(to.Bytes-from.Bytes, loggedBytes(changes)))
+}
+
+// loggedBytes returns what changes take in the log.
+func loggedBytes(changes *graph.Changes) uint64 {
+	logged := uint64(len(changes.Ops))
+	for _, name := range changes.Strings {
+		logged += uint64(len(name))
+	}
+	return logged
 }
 
 // smallChangeBytes is the size up to which the reserve of a disk covers the changes of a write in the log.
@@ -45,10 +67,7 @@ const smallChangeBytes = 4 << 10
 // claimForLog claims room for what changes take in the log, beyond what they free and beyond their events. They may be large although the
 // data does not grow, as when a statement deletes what it has created. Those of a delete are smaller than what it frees.
 func (l *writeQueue) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
-	logged := uint64(len(changes.Ops))
-	for _, name := range changes.Strings {
-		logged += uint64(len(name))
-	}
+	logged := loggedBytes(changes)
 	covered := smallChangeBytes + from.Bytes - min(from.Bytes, to.Bytes) + to.Capture.Bytes - min(to.Capture.Bytes, from.Capture.Bytes)
 	if logged <= covered {
 		return nil
@@ -61,7 +80,7 @@ func (l *writeQueue) claimForEvents(base, from, to graph.Meta) error {
 	if to.Capture.Bytes <= from.Capture.Bytes || to.Capture.First != from.Capture.First && from.Capture.Mode != graph.CaptureOff {
 		return nil // a move that begins a stream anew takes over its source's count
 	}
-	err := l.set.config.Node.ClaimRoom(l.place.Tenant, eventCopies*(to.Capture.Bytes-from.Capture.Bytes))
+	err := l.set.config.Node.ClaimRoom(l.place.Tenant, diskCopies*(to.Capture.Bytes-from.Capture.Bytes))
 	if err != nil && to.Bytes < base.Bytes {
 		return errNoRoomForEvents
 	}
@@ -101,5 +120,5 @@ func (l *writeQueue) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Dra
 	case job.withoutEvents:
 		return 0
 	}
-	return min(fsm.EventLimit(account.Limits), l.set.config.Node.UnclaimedRoomBytes(l.place.Tenant)/eventCopies)
+	return min(fsm.EventLimit(account.Limits), l.set.config.Node.UnclaimedRoomBytes(l.place.Tenant)/diskCopies)
 }

@@ -416,3 +416,26 @@ func TestBounds_UsedUpWritesAllowErasingAndReaders(t *testing.T) {
 		s.wantCount("MATCH (n {name: 'Ann'}) RETURN count(n)", 0)
 	})
 }
+
+// A follower's disk is known only as of the last survey, so a burst must be counted as it is admitted.
+func TestBounds_NewDataNeedsRoomOnEveryVoter(t *testing.T) {
+	withShopper(t, 3, func(s shopper) {
+		const writeBytes = 500_000
+		var free atomic.Uint64
+		free.Store(1 << 30)
+		s.Nodes[2].Stop(s.T)
+		s.Nodes[2].FreeBytes = free.Load
+		s.restart(s.T, 2)
+		time.Sleep(10 * time.Second)
+		for room := uint64(math.MaxUint64); room > 9*writeBytes; room = s.Leader(s.T).Raft.UnclaimedRoomBytes(tenancy.ID{}) {
+			free.Store(free.Load() - min(room/8, 32<<20))
+			time.Sleep(5 * time.Second)
+		}
+		expect(s.T, "one write that exceeds the room", s.query(0, s.key, documents(10, writeBytes)), apierror.Overloaded)
+		time.Sleep(5 * time.Second)
+		s.run(documents(3, writeBytes))
+		expect(s.T, "a second write before the next survey", s.query(0, s.key, documents(3, writeBytes)), apierror.Overloaded)
+		time.Sleep(5 * time.Second)
+		s.run(documents(3, writeBytes), "MATCH (d:Document) DELETE d")
+	})
+}
