@@ -47,7 +47,6 @@ type writeChain struct {
 	stamp      graph.VersionID // after the last write
 	writes     []*aheadWrite
 	operations int
-	patience   patience
 }
 
 // computeAhead returns the writes of some entries that it has decoded, and perhaps computed. The batch must not have applied anything.
@@ -88,7 +87,7 @@ func (b *batch) chainsOf(entries []*hraft.Log) (writes map[commandPosition]*ahea
 			}
 			chain := byDatabase[d]
 			if chain == nil {
-				chain = &writeChain{base: d.current().graph, stamp: d.current().meta.Stamp, patience: b.patience}
+				chain = &writeChain{base: d.current().graph, stamp: d.current().meta.Stamp}
 				byDatabase[d] = chain
 				chains = append(chains, chain)
 			}
@@ -156,8 +155,9 @@ func (q *chainQueue) drain() {
 func (c *writeChain) compute() {
 	defer dropPanic()
 	g := c.base
+	limit := newPatience()
 	for _, write := range c.writes {
-		out, err := graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: write.command.Changes, Pause: c.patience.pause()})
+		out, err := graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: write.command.Changes, Pause: limit.renew()})
 		if err != nil {
 			return
 		}

@@ -44,7 +44,7 @@ type batchContext struct {
 	stopper interface{ fail(index uint64, err error) }
 	// gateway follows the keys of HiveHub that end in a tenant's record, whichever command stores that.
 	gateway  interface{ endAtGateway(hubID string) }
-	patience patience
+	patience *patience
 
 	// entry and term are the index and term of the log entry that is being applied.
 	entry, term uint64
@@ -62,7 +62,7 @@ type committedState interface {
 func (m *StateMachine) begin() *batch {
 	b := &m.batch
 	*b = batch{machine: m, batchContext: batchContext{state: m.state, records: m.store.NewBatch(), stopper: m, entry: m.Applied()}}
-	b.patience = patience(m.config.SearchIndexTime)
+	b.patience = m.patience
 	b.connect(m)
 	return b
 }

@@ -19,7 +19,7 @@ type environment struct {
 	store func() *store.Store
 	// registry returns the newest published tenants and databases.
 	registry func() *Registry
-	patience patience
+	patience *patience
 }
 
 // newMachine creates a machine without a store, and connects its components.
@@ -29,10 +29,10 @@ func newMachine(config Config) *StateMachine {
 	}
 	m.events, m.expiries.machine = m.watches, m
 	m.feed.machine, m.feed.waiting = m, map[tenancy.ID]*feedWaiters{}
+	m.patience = newPatience()
 	m.reclaimer = &Reclaimer{machine: m}
-	env := environment{patience: patience(config.SearchIndexTime),
-		logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,
-		store: func() *store.Store { return m.store },
+	env := environment{logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,
+		store: func() *store.Store { return m.store }, patience: m.patience,
 	}
 	m.integrity = &Integrity{env: env, damaged: make(chan struct{}, 1)}
 	m.integrity.impaired.places = newIndex(Place.Compare)

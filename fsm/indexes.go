@@ -111,7 +111,7 @@ func (x *Indexer) installIndexes(d *database, build *graph.Build, pause func() e
 	case build.Apart(shown.graph, most+1) > most:
 		return false, nil
 	}
-	patient, late := x.env.patience.pause(), false
+	patient, late := x.env.patience.renew(), false
 	err = build.CatchUp(shown.graph, func() error {
 		if late = late || patient() != nil; !late {
 			return nil

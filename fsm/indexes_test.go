@@ -332,7 +332,7 @@ func TestIndexes_AreNotBuiltFurtherOnceDropped(t *testing.T) {
 
 func TestApply_LeavesLongWorkOnASearchIndexToTheIndexer(t *testing.T) {
 	r := newRig(t)
-	r.m.config.SearchIndexTime = -1
+	r.m.patience.limit = -1
 	id := r.tenant("acme")
 	r.version(id)
 	r.must(r.write(id, 0, func(d *graph.Draft) {

@@ -176,7 +176,7 @@ func (r *GraphCache) finishLoad(d *database, l *loading, g *graph.Graph, err err
 	err = r.integrity.checkLoadError(d, err)
 	for i := 0; err == nil && i < len(l.queue); i++ {
 		var out *graph.Output
-		if out, err = graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: l.queue[i], Pause: r.env.patience.pause()}); err == nil {
+		if out, err = graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: l.queue[i], Pause: r.env.patience.renew()}); err == nil {
 			g = out.Graph
 		}
 	}

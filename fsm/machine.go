@@ -34,8 +34,6 @@ type Config struct {
 	Cache     CacheOptions
 	// MemoryBudgetBytes limits the total size of the databases in memory. 0 means no limit.
 	MemoryBudgetBytes uint64
-	// SearchIndexTime is how long one write may update search indexes in Apply. 0 means half a second.
-	SearchIndexTime time.Duration
 	// SkipEntries lists the indexes of log entries to skip without applying them. It is an operator's last resort for
 	// an entry that crashes every node (R34), and must be the same on all nodes.
 	SkipEntries []uint64
@@ -62,6 +60,7 @@ type StateMachine struct {
 	merger     *LayerMerger
 	ledgerFeed *LedgerFeed
 	reclaimer  *Reclaimer
+	patience   *patience
 	expiries   Expiries
 	feed       Feed
 

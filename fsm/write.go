@@ -175,7 +175,7 @@ func (b *writeBatch) compute(d *database, c *command.GraphWrite, on writeBase) (
 	changes := c.Changes
 	out, err = graph.Apply(graph.Input{
 		Reader: on.records, Meta: on.meta, Graph: on.graph, Changes: changes, Unfinished: c.Part != nil,
-		Cold: b.coldSchemas.take(d.place), Pause: b.patience.pause(),
+		Cold: b.coldSchemas.take(d.place), Pause: b.patience.renew(),
 	})
 	if err == nil {
 		b.coldSchemas.put(d.place, out.Cold)
@@ -197,7 +197,7 @@ func (b *writeBatch) install(d *database, c *command.GraphWrite, made outcome) {
 		next.graph = made.out.Graph
 	}
 	if next.graph != nil && built != nil {
-		next.graph = graph.CarryIndexes(built, next.graph, b.patience.pause())
+		next.graph = graph.CarryIndexes(built, next.graph, b.patience.renew())
 	}
 	b.databases.setPending(d, next)
 	b.databases.residency.cache.record(d.place, made.meta, c.Changes)
