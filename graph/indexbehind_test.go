@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
 var errInterrupted = errors.New("interrupted")
@@ -25,12 +26,12 @@ func interruptAfter(calls int) func() error {
 	}
 }
 
-func longText(seed int) *value.Map {
+func longText(number int) *value.Map {
 	var text strings.Builder
 	for i := range 3000 {
-		fmt.Fprintf(&text, "w%d ", seed*1000+i)
+		fmt.Fprintf(&text, "w%d ", number*1000+i)
 	}
-	return value.NewMap([]string{"a", "b"}, []value.Value{value.String(text.String()), value.String(fmt.Sprint("w", seed*1000))})
+	return value.NewMap([]string{"a", "b"}, []value.Value{value.String(text.String()), value.String(fmt.Sprint("w", number*1000))})
 }
 
 func noError[T any](v T, err error) T {
@@ -58,7 +59,7 @@ func hitsOf(g *graph.Graph) (all []graph.Hit) {
 // A follower is interrupted at random, and builds at random. It must end with the searches of a leader that never was.
 func TestApply_LeavesInterruptedIndexesToABuild(t *testing.T) {
 	behind := 0
-	rapid.Check(t, func(t *rapid.T) {
+	seed.Check(t, func(t *rapid.T) {
 		leader := withTextIndexes()
 		follower := leader
 		var nodes []graph.NodeID
@@ -94,8 +95,8 @@ func TestApply_LeavesInterruptedIndexesToABuild(t *testing.T) {
 
 func TestDraft_StopsWithinOneTextAndResumesFromItsBase(t *testing.T) {
 	d := graph.NewDraft(withTextIndexes(), graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
-	for seed := range 20 {
-		noError(d.CreateNode([]string{"D"}, longText(seed)))
+	for number := range 20 {
+		noError(d.CreateNode([]string{"D"}, longText(number)))
 	}
 	base := d.Graph()
 	d = graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 3}, graph.DraftLimits{})

@@ -40,7 +40,7 @@ func (d *Draft) Rebase(later *Graph) (*Draft, error) {
 	if !d.absorb(later) {
 		moved = NewDraft(later, later.meta.Stamp, d.limits)
 		moved.OnLongWork(d.m.pause)
-		defer moved.OnLongWork(nil)
+		defer func() { moved.OnLongWork(nil) }()
 		if moved.AllowRebase(); !d.Empty() {
 			if err := replayFrom(moved, d.origin, d.Changes(), r == nil); err != nil {
 				return nil, err

@@ -59,7 +59,7 @@ func TestManual_NamesEveryFieldAndHeader(t *testing.T) {
 		return regexp.MustCompile(`(?:[^\w-]|^)` + regexp.QuoteMeta(strings.ToLower(name)) + `(?:[^\w-]|$)`).MatchString(page)
 	}
 	check := func(file string, _ fs.DirEntry, err error) error {
-		if file == "openapi" || file == filepath.Join("internal", "neo4jhttp") { // their names are those of OpenAPI and of Neo4j
+		if file == "openapi" || file == "neo4jhttp" { // their names are those of OpenAPI and of Neo4j
 			return fs.SkipDir
 		}
 		if err != nil || !strings.HasSuffix(file, ".go") || filepath.Base(file) == "neo4jdiscovery.go" || strings.HasSuffix(file, "_test.go") {

@@ -19,7 +19,7 @@ func randomText(bytes int, items ...string) string {
 
 func TestAppendWords_FindsTheWordsOfTheWholeTextInItsPieces(t *testing.T) {
 	prose := randomText(3*pieceBytes, "the ", "of ", "King's ", "l'avion ", "Straße, ", "running ", "Æon\n", "ann@example.com ", "https://example.com/a?b ",
-		"3.14 ", "x-15 ", "東京都に住む。", "한국어 ", "ภาษาไทย ", "Привет ", "مرحبا ", "می‌خواهم ", "🙂 ", "ＡＢＣ ")
+		"3.14 ", "x-15 ", "東京都に住む。", "한국어 ", "ภาษาไทย ", "Привет ", "مرحبا ", "می\u200cخواهم ", "🙂 ", "ＡＢＣ ")
 	unspaced := randomText(3*pieceBytes, "東", "京", "都", "住", "む", "。")
 	for _, info := range Analyzers() {
 		a, err := findAnalyzer(info.Name, (&Config{Version: NewestVersion}).analyzerTable())

@@ -11,14 +11,6 @@ func Component(v Value, name string) (Value, bool) {
 	return exactComponent(v, componentName(name))
 }
 
-// temporalComponent is Component for dates and times.
-func temporalComponent(v Value, name string) (Value, bool) {
-	if !isTemporal(v.kind) {
-		return Null, false
-	}
-	return Component(v, name)
-}
-
 func exactComponent(v Value, name string) (Value, bool) {
 	switch v.kind {
 	case KindDuration:

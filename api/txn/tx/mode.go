@@ -84,8 +84,10 @@ func (t *Transaction) countWait(began time.Time) { t.waited += time.Since(began)
 func (t *Transaction) moveTo(ctx context.Context, later *graph.Graph, index uint64) (err error) {
 	moved := t.draft
 	if moved != nil {
-		defer moved.OnLongWork(moved.OnLongWork(ctx.Err))
-		if moved, err = moved.Rebase(later); err != nil {
+		t.draft.OnLongWork(ctx.Err)
+		moved, err = t.draft.Rebase(later)
+		t.draft.OnLongWork(nil)
+		if err != nil {
 			return conflicting(err)
 		}
 	}

@@ -22,7 +22,7 @@ func (p tenantCommands) tenantCommand() *cobra.Command {
 		&cobra.Command{
 			Use: "ls", Short: "List all tenants", Args: cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
-				return tenantJobs{p.program}.listTenants(c.Context())
+				return tenantJobs(p).listTenants(c.Context())
 			},
 		},
 		p.tenantCreateCommand(),
@@ -33,8 +33,8 @@ func (p tenantCommands) tenantCommand() *cobra.Command {
 		p.cells().tenantMoveCommand(),
 		p.tenantUsageCommand(),
 		p.tenantTopCommand(),
-		tenantJobs{p.program}.eachCommand(),
-		tenantJobs{p.program}.migrationsCommand(),
+		tenantJobs(p).eachCommand(),
+		tenantJobs(p).migrationsCommand(),
 		p.tenantDeleteCommand(),
 		p.backups().tenantExportCommand(),
 		p.backups().tenantImportCommand(),

@@ -114,7 +114,8 @@ func RunWith(
 	}
 	if d != nil {
 		defer d.SetReserver(d.SetReserver(r))
-		defer d.OnLongWork(d.OnLongWork(r.checkpoint))
+		outer := d.OnLongWork(r.checkpoint)
+		defer func() { d.OnLongWork(outer) }()
 	}
 	if err := r.checkpoint(); err != nil {
 		return Result{}, err

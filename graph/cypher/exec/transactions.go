@@ -250,7 +250,8 @@ func (r *run) fill(d *graph.Draft, at ast.Node, write func(inner *run) error) (*
 	}
 	defer inner.rest()
 	defer d.SetReserver(d.SetReserver(inner))
-	defer d.OnLongWork(d.OnLongWork(inner.checkpoint))
+	outer := d.OnLongWork(inner.checkpoint)
+	defer func() { d.OnLongWork(outer) }()
 	inner.seed, inner.rows, inner.counts, inner.current = r.seed, r.rows, r.counts, r.current
 	inner.memory, inner.depth = r.memory+r.inRow+r.built, r.depth
 	inner.fn.Absorbed = r.fn.Absorbed
