@@ -302,7 +302,20 @@ func sameAnswers(t *rapid.T, plain, indexed *graph.Graph) {
 	}
 	same("all rules", indexed, text, plan.AllRules)
 	same("reversed patterns", indexed, reversed, plan.AllRules)
-	i := rapid.IntRange(0, len(plan.RuleNames)-1).Draw(t, "rule")
-	same("all rules but "+plan.RuleNames[i], indexed, text, plan.AllRules&^(1<<i))
-	same("only the rule "+plan.RuleNames[i], plain, text, 1<<i)
+	rewrite := rapid.SampledFrom(plan.Rewrites).Filter(func(r plan.Rewrite) bool { return r.Rule != 0 }).Draw(t, "rule")
+	same("all rules but "+rewrite.Name, indexed, text, plan.AllRules&^rewrite.Rule)
+	same("only the rule "+rewrite.Name, plain, text, rewrite.Rule)
+}
+
+func TestRewrites_ListEveryRuleOnce(t *testing.T) {
+	var listed plan.Rules
+	for _, rewrite := range plan.Rewrites {
+		if listed&rewrite.Rule != 0 || (rewrite.Rule == 0) == (rewrite.Refinement == 0) {
+			t.Errorf("%s does not have one switch of its own", rewrite.Name)
+		}
+		listed |= rewrite.Rule
+	}
+	if listed != plan.AllRules {
+		t.Errorf("the rules %b are not listed", plan.AllRules&^listed)
+	}
 }

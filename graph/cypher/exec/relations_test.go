@@ -205,8 +205,8 @@ func TestQuery_RelationsHold(t *testing.T) {
 			g = withIndexes(t, g)
 		}
 		rules := plan.AllRules
-		if i := rapid.IntRange(-len(plan.RuleNames), len(plan.RuleNames)-1).Draw(t, "without"); i >= 0 {
-			rules &^= 1 << i
+		if i := rapid.IntRange(-len(plan.Rewrites), len(plan.Rewrites)-1).Draw(t, "without"); i >= 0 {
+			rules &^= plan.Rewrites[i].Rule
 		}
 		for _, r := range relations() {
 			asked++

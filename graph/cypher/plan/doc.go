@@ -1,6 +1,6 @@
 // Package plan decides how to run a bound query.
 //
-// make.go turns clauses into a pipeline of operators (op.go). Each rewrite is a rule (rules.go) that can be switched off. For MATCH:
+// make.go turns clauses into a pipeline of operators (op.go). rewrites.go lists the rewrites in their order, and each can be switched off. For MATCH:
 //
 //  1. normalform.go gives conditions one shape, with the help of the parameters (parameters.go), and labeltests.go moves labels
 //     into the pattern. normalize.go makes one query graph of consecutive clauses, and moves conditions into it.

@@ -75,14 +75,6 @@ const AllRules = RulePushAggregates | (RulePushAggregates - 1)
 // WrittenOrderRules plan each clause alone. Tests compare the other plans with theirs.
 const WrittenOrderRules = RuleMergeClauses - 1
 
-// RuleNames are the names of the rules, in the order of their bits.
-var RuleNames = []string{
-	"start-by-counts", "label-scan", "index-seek", "index-in", "index-range", "expand-into", "push-filters", "top-k", "count",
-	"node-by-id", "type-scan", "index-composite", "index-prefix", "index-exists", "index-order", "index-min-max", "relationship-index",
-	"columns", "path-count", "degree-count", "end-count", "both-ends", "index-text", "index-point",
-	"merge-clauses", "semi-join", "join-order", "hash-join", "hash-lookups", "union-seek", "prune", "push-aggregates",
-}
-
 func (r Rules) has(rule Rules) bool { return r&rule != 0 }
 
 // Refinements is a set of the rules for which Rules has no bits left. They need RulePushAggregates.
@@ -99,8 +91,5 @@ const (
 	// RuleOmitWork spares rows the work that cannot change the result, or does it later.
 	RuleOmitWork
 )
-
-// RefinementNames are the names of the refinements, in the order of their bits.
-var RefinementNames = []string{"count-pairs", "count-nested", "scan-groups", "omit-work"}
 
 func (r Refinements) has(rule Refinements) bool { return r&rule != 0 }

@@ -90,9 +90,9 @@ func TestCounts_ChangeNoAnswer(t *testing.T) {
 			comparePlans(r, seed, d, draw(), rand.New(rand.NewPCG(g.Uint64(), 0)))
 		}
 	}
-	for _, rule := range plan.RefinementNames {
-		if r.rules[rule] == 0 {
-			t.Errorf("the rule %s has changed no plan", rule)
+	for _, rewrite := range plan.Rewrites {
+		if rewrite.Refinement != 0 && r.rules[rewrite.Name] == 0 {
+			t.Errorf("the rule %s has changed no plan", rewrite.Name)
 		}
 	}
 }

@@ -95,27 +95,20 @@ func (r *report) count(d *database, q query, got outcome) string {
 		r.operators[strings.Fields(line)[0]]++
 	}
 	r.operators["Reaching"] += strings.Count(text, " narrowed from")
-	for i, name := range plan.RuleNames {
-		without := got.basis
-		if without.Rules &^= 1 << i; r.looksFor(i) && planFor(without).String() != text {
-			r.rules[name]++
-		}
-	}
-	for i, name := range plan.RefinementNames {
-		without := got.basis
-		if without.Without |= 1 << i; r.rules[name] == 0 && planFor(without).String() != text {
-			r.rules[name]++
+	for _, rewrite := range plan.Rewrites {
+		if r.looksFor(rewrite) && planFor(rewrite.SwitchOff(got.basis)).String() != text {
+			r.rules[rewrite.Name]++
 		}
 	}
 	return text
 }
 
 // looksFor reports whether to try the current plan without a rule. A quick run stops once it has seen the rule.
-func (r *report) looksFor(rule int) bool {
-	if cluster.Full() {
+func (r *report) looksFor(rewrite plan.Rewrite) bool {
+	if cluster.Full() && rewrite.Rule != 0 {
 		return r.comparisons%rulesEvery == 0
 	}
-	return r.rules[plan.RuleNames[rule]] == 0 && 1<<rule != plan.RuleHashLookups
+	return r.rules[rewrite.Name] == 0 && rewrite.Rule != plan.RuleHashLookups
 }
 
 func (r *report) fail(seed int, d *database, q query, got outcome, problem string) {
@@ -128,9 +121,9 @@ func (r *report) fail(seed int, d *database, q query, got outcome, problem strin
 
 // requireCoverage fails for a rule or an operator that no plan has used.
 func (r *report) requireCoverage() {
-	for i, name := range plan.RuleNames {
-		if r.rules[name] == 0 && 1<<i != plan.RuleHashLookups { // which only changes how operators run
-			r.t.Errorf("the rule %s has changed no plan", name)
+	for _, rewrite := range plan.Rewrites {
+		if rewrite.Rule != 0 && r.rules[rewrite.Name] == 0 && rewrite.Rule != plan.RuleHashLookups { // which only changes how operators run
+			r.t.Errorf("the rule %s has changed no plan", rewrite.Name)
 		}
 	}
 	for name := range strings.FieldsSeq(`DistinctNodes HashJoin PrunedExpand PrunedExpandInto CountBranches ExistsBranches NodeByID RelationshipByID

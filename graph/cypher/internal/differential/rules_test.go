@@ -60,9 +60,7 @@ func invent(random *rand.Rand, basis plan.Basis) plan.Basis {
 	}
 	switch basis.Rules = plan.AllRules; random.IntN(4) {
 	case 0:
-		off := uint64(1) << random.IntN(len(plan.RuleNames)+len(plan.RefinementNames))
-		basis.Rules &^= plan.Rules(off)
-		basis.Without = plan.Refinements(off >> len(plan.RuleNames))
+		basis = plan.Rewrites[random.IntN(len(plan.Rewrites))].SwitchOff(basis)
 	case 1: // the other rewrites then meet the shape that was written
 		basis.Rules &^= plan.RuleJoinOrder | plan.RuleStartByCounts | plan.RuleTypeScan
 	}
