@@ -11,7 +11,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// What a restored cell keeps of the directory, and how the home lists its revocations for that (api/cells/relearn.go).
+// A cell that was restored from a backup has forgotten what happened afterwards, such as the revocation of a key. It copies that from the
+// home's directory (api/cells/relearn.go). This file stores the copy, and lists the home's revocations. A route is the directory's key for a
+// tenant's name, user or API key.
 
 func (b *cellBatch) copyDirectory(c *command.CopyDirectory) Result {
 	if b.state.cells.Self <= tenancy.HomeCell {
@@ -70,6 +72,7 @@ func (d Directory) Revocations(from tenancy.Route, limit int) (list []command.Re
 	if err != nil {
 		return nil, err
 	}
+	// The key of an expiry is its time in 8 bytes, and then the route.
 	err = d.scanPrefix(store.Directory, revokedExpiryPrefix, nil, func(rest, _ []byte) error {
 		if i, listed := positions[string(rest[min(8, len(rest)):])]; listed {
 			list[i].ExpiresAtMs = int64(binary.BigEndian.Uint64(rest))
@@ -79,7 +82,7 @@ func (d Directory) Revocations(from tenancy.Route, limit int) (list []command.Re
 	return list, err
 }
 
-// scanPrefix visits the records with a prefix, from the one that continues with from, until visit returns sysrecord.errStopLoading. It passes
+// scanPrefix visits the records with a prefix, from the one that continues with from, until visit returns errStopLoading. It passes
 // their suffixes without the prefix.
 func (d Directory) scanPrefix(kind store.SystemKind, prefix string, from []byte, visit func(rest, value []byte) error) error {
 	err := d.read(func(sys store.System) error {

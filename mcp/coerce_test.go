@@ -85,7 +85,7 @@ func TestArguments_ReserveMemoryBeforeParsing(t *testing.T) {
 func TestTools_ThoseOfTheMemoryTakeAScope(t *testing.T) {
 	for _, tool := range table {
 		if has := slices.ContainsFunc(tool.fields, func(f field) bool { return f.name == fieldScope.name }); has != tool.takesScope() {
-			t.Errorf("%s: it has the field scope: %t, but counts as a tool of the memory: %t", tool.function, has, !has)
+			t.Errorf("%s: it has the field scope: %t, but counts as a tool of the memory: %t", tool.permission, has, !has)
 		}
 	}
 }

@@ -45,9 +45,9 @@ func withDates(v value.Value) (_ value.Value, err error) {
 }
 
 func taggedKind(name string) (value.Kind, bool) {
-	if function, tagged := strings.CutPrefix(name, "$"); tagged {
+	if permission, tagged := strings.CutPrefix(name, "$"); tagged {
 		for kind, constructor := range advice.Constructors {
-			if constructor == function {
+			if constructor == permission {
 				return kind, true
 			}
 		}
@@ -75,8 +75,8 @@ func (w *work) noteDates(properties *value.Map) {
 	for i := 0; i < properties.Len() && len(w.notes) == 0; i++ {
 		name, v := properties.At(i)
 		if parsed, is := shownAs(v); is {
-			function := advice.Constructors[parsed.Kind()]
-			w.notes = append(w.notes, fmt.Sprintf(`%s is stored as a text; to compare it with %s(), pass {"$%[2]s": %q}`, clip(name), function, v.Str()))
+			permission := advice.Constructors[parsed.Kind()]
+			w.notes = append(w.notes, fmt.Sprintf(`%s is stored as a text; to compare it with %s(), pass {"$%[2]s": %q}`, clip(name), permission, v.Str()))
 		}
 	}
 }

@@ -57,11 +57,11 @@ func granted(p tenancy.Principal, what, name string) (f tenancy.Permission, may 
 	switch what {
 	case toolItem:
 		if t, found := lookup(name); found {
-			return t.function, t.may(p)
+			return t.permission, t.may(p)
 		}
 	case resourceItem:
 		if r, found := lookupResource(name); found {
-			return r.function, p.Allows(r.function)
+			return r.permission, p.Allows(r.permission)
 		}
 	case promptItem:
 		if name == cypherPrompt.Name {

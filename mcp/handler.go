@@ -224,7 +224,7 @@ type work struct {
 	Caller
 	context        context.Context
 	body           []byte // of its request
-	function       tenancy.Permission
+	permission     tenancy.Permission
 	scope          string   // of the memory; "" for the default one
 	connected      string   // the database of the URL; "" for none
 	reads          bool     // only reading is allowed
@@ -307,7 +307,7 @@ func (d *Handler) run(ctx context.Context, c caller, t *tool, a arguments, inval
 	}
 	ctx, end := c.withTimeout(ctx)
 	defer end()
-	w := &work{scope: scope, connected: c.database, Handler: d, Caller: c.Caller, context: ctx, body: c.body, function: t.function, reads: t.hints.reads}
+	w := &work{scope: scope, connected: c.database, Handler: d, Caller: c.Caller, context: ctx, body: c.body, permission: t.permission, reads: t.hints.reads}
 	done, err := w.once(t, a, c.idempotencyKey)
 	if err != nil {
 		return c.errorResult(err)

@@ -38,7 +38,7 @@ func (w *work) database(a arguments) string {
 // checkDatabase refuses a call that would use another database than its URL names. A copy may have it as its source or its target.
 func (c caller) checkDatabase(t *tool, a arguments) error {
 	named := []string{a.text(fieldDatabase.name)}
-	if t.function == tenancy.PermissionDatabaseWrite {
+	if t.permission == tenancy.PermissionDatabaseWrite {
 		named = []string{strings.ToLower(a.text("name")), strings.ToLower(a.text("copy_of"))}
 	}
 	if c.database == "" || slices.ContainsFunc(named, func(name string) bool {
@@ -53,7 +53,7 @@ func (c caller) checkDatabase(t *tool, a arguments) error {
 func (w *work) request(a arguments) statement.Request {
 	w.requests++
 	return statement.Request{
-		Principal: w.Principal, Function: w.function, ReadOnly: w.reads,
+		Principal: w.Principal, Function: w.permission, ReadOnly: w.reads,
 		Database: w.database(a), DatabaseIsFixed: w.connected != "", Target: &w.Report.Database, Bookmark: a.text("bookmark"),
 		Timeout: time.Duration(a.integer("timeout_ms", 0)) * time.Millisecond,
 		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Report.Charge, Paid: w.requests > 1, RequestID: w.RequestID, TraceID: w.TraceID,

@@ -17,7 +17,7 @@ import (
 // resource is the result of a tool without arguments, with the same function and cost.
 type resource struct {
 	uri, name, title, description string
-	function                      tenancy.Permission
+	permission                    tenancy.Permission
 	read                          func(*work, arguments) (*result, error)
 }
 
@@ -45,7 +45,7 @@ func (d *Handler) addResources(s *mcp.Server) {
 		r := &resources[i]
 		s.AddResource(&mcp.Resource{URI: r.uri, Name: r.name, Title: r.title, Description: r.description, MIMEType: "application/json"},
 			func(ctx context.Context, _ *mcp.ReadResourceRequest) (*mcp.ReadResourceResult, error) {
-				result, err := d.runResource(ctx, r.function, r.read)
+				result, err := d.runResource(ctx, r.permission, r.read)
 				if err != nil {
 					return nil, err
 				}
@@ -62,7 +62,7 @@ func (d *Handler) runResource(ctx context.Context, f tenancy.Permission, run fun
 	}
 	ctx, end := c.withTimeout(ctx)
 	defer end()
-	result, err := run(&work{connected: c.database, Handler: d, Caller: c.Caller, context: ctx, function: f, reads: true}, arguments{})
+	result, err := run(&work{connected: c.database, Handler: d, Caller: c.Caller, context: ctx, permission: f, reads: true}, arguments{})
 	if err != nil {
 		c.Report.Refused = asRefusal(err)
 		return nil, protocolError(err)

@@ -25,7 +25,7 @@ func (w *work) once(t *tool, a arguments, key string) (*result, error) {
 		return t.run(w, a)
 	}
 	w.context = idempotency.Track(w.context)
-	if t.function != tenancy.PermissionDatabaseWrite { // also if the tool finds nothing to write
+	if t.permission != tenancy.PermissionDatabaseWrite { // also if the tool finds nothing to write
 		w.service.Idempotency().NoteDatabase(w.context, w.Principal, w.database(a))
 	}
 	claim, stored, err := w.service.Idempotency().Claim(w.context, w.Principal, key,

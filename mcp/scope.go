@@ -28,7 +28,7 @@ func connectionScope(p tenancy.Principal, named string) (string, error) {
 var errOtherScope = apierror.New(apierror.FunctionNotAllowed, "The credential is bound to one scope of the memory: leave out scope")
 
 // takesScope reports whether a tool belongs to the memory.
-func (t *tool) takesScope() bool { return t.function.Memory() }
+func (t *tool) takesScope() bool { return t.permission.Memory() }
 
 // outsideScope reports whether an item would read past the scope of the caller's credential or URL.
 func (c caller) outsideScope(what, name string) bool {

@@ -115,11 +115,11 @@ func TestTools_Walk(t *testing.T) {
 			cells += w.walkCopy(tool.Name, needed)
 			continue
 		}
-		function, known := tenancy.LookupTool(tool.Name)
-		if !known || tool.Annotations.ReadOnlyHint && function.Writes() {
+		permission, known := tenancy.LookupTool(tool.Name)
+		if !known || tool.Annotations.ReadOnlyHint && permission.Writes() {
 			t.Fatalf("%s: its hints or name contradict the functions in tenancy", tool.Name)
 		}
-		cells += w.walk(tool.Name, function)
+		cells += w.walk(tool.Name, permission)
 	}
 	registered := len(borrowedFunctions)
 	for _, f := range tenancy.Permissions() {

@@ -24,13 +24,13 @@ type tool struct {
 // access is a tool's name, and what a caller needs for it.
 type access struct {
 	called string
-	// function is the permission that the audit log records. more are further ones.
-	function tenancy.Permission
-	more     []tenancy.Permission
+	// permission is the permission that the audit log records. more are further ones.
+	permission tenancy.Permission
+	more       []tenancy.Permission
 }
 
 // own is the access of a tool that has a permission of its own, which also names it.
-func own(f tenancy.Permission) access { return access{called: f.Tool(), function: f} }
+func own(f tenancy.Permission) access { return access{called: f.Tool(), permission: f} }
 
 // hints tell clients what a call may do, for example to ask the user first.
 type hints struct {
@@ -79,5 +79,5 @@ func lookup(name string) (*tool, bool) {
 
 // may reports whether a caller may see and call the tool.
 func (t *tool) may(p tenancy.Principal) bool {
-	return p.Allows(t.function) && !slices.ContainsFunc(t.more, func(f tenancy.Permission) bool { return !p.Allows(f) })
+	return p.Allows(t.permission) && !slices.ContainsFunc(t.more, func(f tenancy.Permission) bool { return !p.Allows(f) })
 }

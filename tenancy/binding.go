@@ -142,7 +142,7 @@ var (
 	scopeBoundBits    = bitsWhere(func(f Permission) bool { return f.Memory() || f == PermissionHealthRead || f == PermissionKeyDerive })
 )
 
-// limit removes the functions that would reach past the binding.
+// limit removes the permissions that would reach past the binding.
 func (b Binding) limit(bits permissionBits) permissionBits {
 	switch {
 	case !b.restriction.IsZero():
@@ -155,10 +155,10 @@ func (b Binding) limit(bits permissionBits) permissionBits {
 	return bits
 }
 
-// Permits reports whether a key with the binding can have a function.
+// Permits reports whether a key with the binding can have a permission.
 func (b Binding) Permits(f Permission) bool { return b.limit(tenantBits).has(f) }
 
-// CheckFunctions returns an error if a set lists a function that would reach past the binding.
+// CheckFunctions returns an error if a set lists a permission that would reach past the binding.
 func (b Binding) CheckFunctions(set PermissionSet) error {
 	for _, name := range set.names {
 		if f, _ := LookupPermission(name); set.bits.has(f) && !b.limit(set.bits).has(f) {

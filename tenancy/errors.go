@@ -26,7 +26,7 @@ var (
 	ErrPermissionNotAllowed = errors.New("the API key does not have this permission")
 )
 
-// PermissionNotAllowedError names the function that a key lacks. It matches ErrPermissionNotAllowed.
+// PermissionNotAllowedError names the permission that a key lacks. It matches ErrPermissionNotAllowed.
 type PermissionNotAllowedError struct{ Function Permission }
 
 // Error implements error.
@@ -47,7 +47,7 @@ type PermissionNameError struct {
 	// Name is the given name, shortened if it is long.
 	Name string
 	Role Role
-	// Known reports whether a function of that name exists.
+	// Known reports whether a permission of that name exists.
 	Known bool
 }
 

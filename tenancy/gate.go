@@ -28,10 +28,10 @@ type Staleness struct {
 //	CheckFreshness     503
 //	CheckTenant        403
 //	(the frontend's route  404, 405)
-//	CheckFunction      403, for the route's function; for PermissionByPlan once the plan is known
+//	CheckFunction      403, for the route's permission; for PermissionByPlan once the plan is known
 //	CheckControlPlane  403, with each CheckFunction: no contact with the hub for too long
 //	(the frontend's body size 413)
-//	(the frontend's body shape 400, Prepare 400, the plan's function 403)
+//	(the frontend's body shape 400, Prepare 400, the plan's permission 403)
 //	quota              429, last, so that only requests that pass everything else are charged
 type Gate struct {
 	// HubKeyLimit returns the most that a key of HiveHub may do, by its id at the hub. It may be nil.
@@ -156,7 +156,7 @@ func (Gate) CheckTenant(directory Directory, principal Principal) error {
 	return nil
 }
 
-// CheckFunction returns a [*PermissionNotAllowedError] if the principal lacks the function.
+// CheckFunction returns a [*PermissionNotAllowedError] if the principal lacks the permission.
 func (Gate) CheckFunction(principal Principal, function Permission) error {
 	if !principal.Allows(function) {
 		return &PermissionNotAllowedError{Function: function}
@@ -168,7 +168,7 @@ func (Gate) CheckFunction(principal Principal, function Permission) error {
 // refuses nothing.
 type ControlRule struct{ RefuseReads, RefuseWrites bool }
 
-// CheckControlPlane returns ErrControlPlaneExpired if the account's rule refuses the function. PermissionHealthRead is never
+// CheckControlPlane returns ErrControlPlaneExpired if the account's rule refuses the permission. PermissionHealthRead is never
 // refused.
 func (Gate) CheckControlPlane(rule ControlRule, function Permission) error {
 	refused := rule.RefuseReads

@@ -59,11 +59,11 @@ type KeyRecord struct {
 // Apply decides by it, so it changes only with a feature level.
 const MaxDerivedKeys = 1000
 
-// Narrowing is what makes a tenant's key narrower than its functions say. It never changes.
+// Narrowing is what makes a tenant's key narrower than its permissions say. It never changes.
 type Narrowing struct {
 	Binding Binding `msgpack:"binding,omitempty"`
 	// Parent is the id of the key that derived this one; "" for none. A derived key works only while its parent does, and has
-	// no function that its parent lacks.
+	// no permission that its parent lacks.
 	Parent string `msgpack:"parent,omitempty"`
 	// HubID is HiveHub's id of a key that it generated; "" for a key of Nexus. The permissions, the end and the revocation of such
 	// a key follow its record at the hub.

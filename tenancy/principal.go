@@ -89,8 +89,8 @@ func (p Principal) Role() Role { return p.role }
 // Operator reports whether the key belongs to an operator.
 func (p Principal) Operator() bool { return p.role == RoleOperator }
 
-// Allows reports whether the key has the function. Every principal but the zero one has PermissionAnyKey; none has
-// PermissionByPlan or a function that keys cannot have.
+// Allows reports whether the key has the permission. Every principal but the zero one has PermissionAnyKey; none has
+// PermissionByPlan or a permission that keys cannot have.
 func (p Principal) Allows(f Permission) bool {
 	if f == PermissionAnyKey {
 		return !p.IsZero()
@@ -98,7 +98,7 @@ func (p Principal) Allows(f Permission) bool {
 	return p.allowed.has(f)
 }
 
-// Within returns the principal with only those of its functions that the set also grants.
+// Within returns the principal with only those of its permissions that the set also grants.
 func (p Principal) Within(set PermissionSet) Principal {
 	p.allowed = p.allowed.and(set.effective(p.role))
 	return p

@@ -166,7 +166,7 @@ func (s *Server) recovered(c echo.Context, thrown any) error {
 // serve runs a route: it checks the permission, the node's load and the tenant's rate, reads the body, refuses what the
 // route does not take, and calls the handler.
 func (s *Server) serve(r route) echo.HandlerFunc {
-	if r.function.Authenticator() == tenancy.ByHubSignature {
+	if r.permission.Authenticator() == tenancy.ByHubSignature {
 		return s.serveSigned(r)
 	}
 	inputs := inputsOf(&r, s.routes)

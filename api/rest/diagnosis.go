@@ -30,7 +30,7 @@ func (s *Server) authenticate(c echo.Context, credential string) (tenancy.Princi
 		if r.method != c.Request().Method || r.path != c.Path() || r.method != http.MethodGet {
 			continue
 		}
-		if observer, admitted := s.service.Observer(credential, r.function); admitted {
+		if observer, admitted := s.service.Observer(credential, r.permission); admitted {
 			c.Response().Header().Set(headerStale, "true")
 			return observer, nil
 		}

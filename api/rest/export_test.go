@@ -22,7 +22,7 @@ type Route = route
 
 func (r route) Method() string               { return r.method }
 func (r route) Path() string                 { return r.path }
-func (r route) Function() tenancy.Permission { return r.function }
+func (r route) Function() tenancy.Permission { return r.permission }
 func (r route) Doc() openapi.Operation       { return r.doc }
 func (r route) HasHandler() bool             { return r.handle != nil }
 

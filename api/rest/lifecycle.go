@@ -25,7 +25,7 @@ func lifecycleOf(c echo.Context) *lifecycle.Request {
 
 // action returns the name of an administrative route in the audit log, which is its id in /openapi.json; "" for other routes.
 func (r *route) action() string {
-	if r.function.Administrative() || r.function == tenancy.PermissionKeyDerive || r.function == tenancy.PermissionDatabaseWrite {
+	if r.permission.Administrative() || r.permission == tenancy.PermissionKeyDerive || r.permission == tenancy.PermissionDatabaseWrite {
 		return r.doc.ID()
 	}
 	return ""
@@ -33,7 +33,7 @@ func (r *route) action() string {
 
 // setRoute notes the permission that a route needs, its action, and the object that its path names.
 func setRoute(c echo.Context, request *lifecycle.Request, r route) {
-	request.Permission, request.Action = r.function, r.action()
+	request.Permission, request.Action = r.permission, r.action()
 	if names := c.ParamValues(); len(names) > 0 && !strings.HasPrefix(r.path, "/tx") {
 		request.Object = names[0]
 		if strings.HasPrefix(r.path, "/admin/tenants/") {

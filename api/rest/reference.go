@@ -39,16 +39,16 @@ func referenceOf(table []route, version string) openapi.API {
 			described.Operation = r.doc.Header(headerIdempotencyKey)
 		}
 		switch {
-		case r.function == tenancy.PermissionByPlan:
+		case r.permission == tenancy.PermissionByPlan:
 			described.Description = "The API key needs the permission that matches the query: `cypher.read`, `cypher.write`, `schema.read` or `schema.write`."
-		case r.function == tenancy.PermissionAnyKey:
+		case r.permission == tenancy.PermissionAnyKey:
 			described.Description = "Any valid API key is accepted."
 		case r.method == http.MethodPost && (r.path == "/admin/cells" || r.path == "/cluster/cell"):
-			described.Description = "The API key needs the permission `" + r.function.Name() + "`, and also `backup` or `key.write`."
-		case r.function.Authenticator() == tenancy.ByHubSignature:
+			described.Description = "The API key needs the permission `" + r.permission.Name() + "`, and also `backup` or `key.write`."
+		case r.permission.Authenticator() == tenancy.ByHubSignature:
 			described.Description, described.Schemes = "Only HiveHub may call this route.", []string{"hivehub"}
 		default:
-			described.Description = "The API key needs the permission `" + r.function.Name() + "`."
+			described.Description = "The API key needs the permission `" + r.permission.Name() + "`."
 		}
 		reference.Routes = append(reference.Routes, described)
 	}

@@ -60,7 +60,7 @@ func (r *route) isNeo4j() bool { return strings.HasPrefix(r.path, pathNeo4j) }
 
 // isForeign reports whether the route follows the protocol of Neo4j or HiveHub, whose clients may send parameters that mean nothing here.
 func (r *route) isForeign() bool {
-	return r.isNeo4j() || r.function.Authenticator() == tenancy.ByHubSignature
+	return r.isNeo4j() || r.permission.Authenticator() == tenancy.ByHubSignature
 }
 
 // check refuses a request with a part that its route would ignore, or could take for absent.

@@ -60,7 +60,7 @@ func (c *call) admitAs(principal tenancy.Principal, err error) error {
 	if principal.IsZero() { // another cell records it
 		return nil
 	}
-	c.lifecycle.Principal, c.lifecycle.Permission = principal, c.verb.function
+	c.lifecycle.Principal, c.lifecycle.Permission = principal, c.verb.permission
 	if c.load == nil {
 		c.load = c.service.Load(c.session.context, principal)
 	} else {

@@ -111,10 +111,10 @@ func (c *call) identify() error {
 func (c *call) route() cells.Pass {
 	s := c.session
 	c.load.Yield()
-	function := c.verb.function
+	permission := c.verb.permission
 	pass, answer, err := s.server.forward(s.grace, forwarded{
 		Credential: c.credential, Database: c.database, RequestID: c.lifecycle.ID, ID: c.id, Name: c.name, Body: c.body, Size: c.size,
-	}, function == tenancy.PermissionByPlan || function.Writes() || function == tenancy.PermissionDatabaseWrite)
+	}, permission == tenancy.PermissionByPlan || permission.Writes() || permission == tenancy.PermissionDatabaseWrite)
 	switch {
 	case err != nil:
 		c.err = err

@@ -29,7 +29,7 @@ func TestDoor(t *testing.T) {
 	}
 }
 
-type sample struct{ verb, function, arguments, answer string }
+type sample struct{ verb, permission, arguments, answer string }
 
 // samples has a request for each verb that needs a key, in an order in which each succeeds only once.
 var samples = []sample{
@@ -77,15 +77,15 @@ func testMatrix(t *testing.T, w *world) {
 		wrong.ask(s.verb, s.arguments, "INVALID_TOKEN")
 		revoked.ask(s.verb, s.arguments, "INVALID_TOKEN")
 		suspended.ask(s.verb, s.arguments, "TENANT_SUSPENDED")
-		if s.function != "" {
-			lacking := w.keyWith(func(f tenancy.Permission) bool { return f.Name() != s.function })
+		if s.permission != "" {
+			lacking := w.keyWith(func(f tenancy.Permission) bool { return f.Name() != s.permission })
 			w.login(lacking.Text).ask(s.verb, s.arguments, "FUNCTION_NOT_ALLOWED")
-			unrecorded[lacking.Record.ID] = s.function
+			unrecorded[lacking.Record.ID] = s.permission
 		}
-		if s.function != "" && s.function != "health.read" {
+		if s.permission != "" && s.permission != "health.read" {
 			operator.ask(s.verb, s.arguments, "FUNCTION_NOT_ALLOWED")
 		}
-		w.login(w.keyWith(func(f tenancy.Permission) bool { return f.Name() == s.function }).Text).ask(s.verb, s.arguments, s.answer)
+		w.login(w.keyWith(func(f tenancy.Permission) bool { return f.Name() == s.permission }).Text).ask(s.verb, s.arguments, s.answer)
 	}
 	for range samples {
 		stranger.expect("AUTHENTICATION_REQUIRED")

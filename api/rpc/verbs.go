@@ -8,10 +8,10 @@ import (
 
 // verb is a row of the table.
 type verb struct {
-	// function is what the key needs. It is zero for the verbs that need no key, which run in the session's goroutine.
-	function  tenancy.Permission
-	arguments []argument
-	handle    func(*call) error
+	// permission is what the key needs. It is zero for the verbs that need no key, which run in the session's goroutine.
+	permission tenancy.Permission
+	arguments  []argument
+	handle     func(*call) error
 	// filtered marks a verb that reaches data only through package views. Any other refuses a key with a data role.
 	filtered bool
 	// changesSession marks a verb that is answered before the next request is read.
@@ -30,30 +30,30 @@ func text(name string) argument { return argument{name: name, kind: value.KindSt
 
 func optional(name string, kind value.Kind) argument { return argument{name, kind, true} }
 
-// verbs is the table. With FunctionByPlan, the service checks the function that the query's plan needs.
+// verbs is the table. With PermissionByPlan, the service checks the function that the query's plan needs.
 var verbs = map[string]verb{
 	"HELLO": {arguments: []argument{optional("version", value.KindInt)}, handle: (*call).hello},
 	"AUTH":  {arguments: []argument{text("key-or-user"), optional("key", value.KindString)}, handle: (*call).auth},
 	"QUIT":  {handle: (*call).quit},
 
-	"PING":   {function: tenancy.PermissionHealthRead, filtered: true, handle: (*call).ping},
-	"HEALTH": {function: tenancy.PermissionHealthRead, filtered: true, handle: (*call).health},
+	"PING":   {permission: tenancy.PermissionHealthRead, filtered: true, handle: (*call).ping},
+	"HEALTH": {permission: tenancy.PermissionHealthRead, filtered: true, handle: (*call).health},
 
-	"CYPHER":             {function: tenancy.PermissionByPlan, filtered: true, arguments: []argument{text("query"), optional("parameters", value.KindMap)}, handle: (*call).cypher, long: true},
-	"NODE_CREATE_EXT":    {function: tenancy.PermissionCypherWrite, arguments: []argument{text("json")}, handle: (*call).createNode},
-	"NODE_GET_BY_EXT_ID": {function: tenancy.PermissionCypherRead, filtered: true, arguments: []argument{text("id")}, handle: (*call).findNode},
+	"CYPHER":             {permission: tenancy.PermissionByPlan, filtered: true, arguments: []argument{text("query"), optional("parameters", value.KindMap)}, handle: (*call).cypher, long: true},
+	"NODE_CREATE_EXT":    {permission: tenancy.PermissionCypherWrite, arguments: []argument{text("json")}, handle: (*call).createNode},
+	"NODE_GET_BY_EXT_ID": {permission: tenancy.PermissionCypherRead, filtered: true, arguments: []argument{text("id")}, handle: (*call).findNode},
 
-	"STATS":         {function: tenancy.PermissionStatsRead, filtered: true, handle: (*call).stats},
-	"LABELS":        {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(labels)},
-	"REL_TYPES":     {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(relationshipTypes)},
-	"PROPERTY_KEYS": {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(propertyKeys)},
-	"INDEXES":       {function: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(indexes)},
+	"STATS":         {permission: tenancy.PermissionStatsRead, filtered: true, handle: (*call).stats},
+	"LABELS":        {permission: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(labels)},
+	"REL_TYPES":     {permission: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(relationshipTypes)},
+	"PROPERTY_KEYS": {permission: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(propertyKeys)},
+	"INDEXES":       {permission: tenancy.PermissionSchemaRead, filtered: true, handle: fromSchema(indexes)},
 
-	"DB_LIST":    {function: tenancy.PermissionDatabaseRead, handle: (*call).listDatabases},
-	"DB_CREATE":  {function: tenancy.PermissionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).createDatabase},
-	"DB_DROP":    {function: tenancy.PermissionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).dropDatabase},
-	"DB_USE":     {function: tenancy.PermissionDatabaseRead, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
-	"DB_CURRENT": {function: tenancy.PermissionAnyKey, filtered: true, handle: (*call).currentDatabase},
+	"DB_LIST":    {permission: tenancy.PermissionDatabaseRead, handle: (*call).listDatabases},
+	"DB_CREATE":  {permission: tenancy.PermissionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).createDatabase},
+	"DB_DROP":    {permission: tenancy.PermissionDatabaseWrite, arguments: []argument{text("name")}, handle: (*call).dropDatabase},
+	"DB_USE":     {permission: tenancy.PermissionDatabaseRead, arguments: []argument{text("name")}, handle: (*call).useDatabase, changesSession: true},
+	"DB_CURRENT": {permission: tenancy.PermissionAnyKey, filtered: true, handle: (*call).currentDatabase},
 }
 
 // verbNamed returns a row of the table. An unknown verb has no handler, and only a valid key learns that.
@@ -61,10 +61,10 @@ func verbNamed(name string) verb {
 	if v, known := verbs[name]; known {
 		return v
 	}
-	return verb{function: tenancy.PermissionAnyKey}
+	return verb{permission: tenancy.PermissionAnyKey}
 }
 
-func (v verb) needsKey() bool { return !v.function.IsZero() }
+func (v verb) needsKey() bool { return !v.permission.IsZero() }
 
 // takes reports whether the arguments have the verb's number and types.
 func (v verb) takes(given []value.Value) bool {

@@ -36,7 +36,7 @@ type Top struct {
 	recent  *running.Recent
 }
 
-// NewTop returns a view and registers its peer method.
+// NewTop returns a Top, and registers its peer method.
 func NewTop(machine *fsm.StateMachine, node *raft.Node, gate *admission.Gate, recorder *running.Recent) *Top {
 	v := &Top{machine: machine, node: node, gate: gate, recent: recorder}
 	node.HandleCall(methodRecent, tenancy.PermissionPeerStatus, v.serveRecent)

@@ -5,10 +5,11 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 )
 
-// importProbe is the key that the command of release 0.23.0 asks for before every import of a tenant. No key has such an id.
+// importProbe is the id of the key that the command line of release 0.23.0 looks up before it imports a tenant. No key has such an id.
 const importProbe = "any"
 
-// RefuseEarlierImport stops that command once tenants have identities. It would give a file to any tenant, without comparing them.
+// RefuseEarlierImport fails that look-up once tenants have identities, because the old command line does not check that a file belongs to
+// the tenant into which it is imported. The handler that shows a key calls it.
 func (a *Admin) RefuseEarlierImport(id string) error {
 	if id != importProbe || a.config.Machine.FeatureLevel() < command.LevelIdentities {
 		return nil

@@ -11,9 +11,9 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// ConfirmImport asks the hub about the user of a tenant that comes from a file, and about its keys, which the hub may have ended since. It
-// returns the user's status and the keys to store; record must follow once the tenant exists. It is for the leader. Errors are
-// ErrUnknownUser and ErrNotAsked.
+// ConfirmImport checks a tenant that is being imported from a file against HiveHub, which may have deleted its user or revoked its keys
+// since the file was written. It returns the user's status and the keys to store. The caller must call record once the tenant exists.
+// Only the leader calls it. Errors are ErrUnknownUser and ErrNotAsked.
 func (p *Plane) ConfirmImport(ctx context.Context, userID string, keys []tenancy.KeyRecord) (status tenancy.AccountStatus, kept []tenancy.KeyRecord, record func() error, err error) {
 	confirm := p.confirmFromFeed
 	if p.Polls() {
@@ -26,7 +26,8 @@ func (p *Plane) ConfirmImport(ctx context.Context, userID string, keys []tenancy
 	return status, kept, record, err
 }
 
-// confirmFromFeed leaves out the hub's keys, since the feed brings them as they are now. A revocation in the file stays.
+// confirmFromFeed is for the extended contract, in which the hub has a feed of its keys. It leaves out the hub's keys,
+// since the feed brings them as they are now. A revocation in the file stays.
 func (p *Plane) confirmFromFeed(ctx context.Context, userID string, keys []tenancy.KeyRecord) (_ tenancy.AccountStatus, kept []tenancy.KeyRecord, _ func() error, _ error) {
 	client := p.config.Client
 	quota, err := client.UserQuota(ctx, userID)
@@ -47,6 +48,7 @@ func (p *Plane) confirmFromFeed(ctx context.Context, userID string, keys []tenan
 	return cmp.Or(quota.Status, tenancy.StatusActive), kept, func() error { return p.PullNow(ctx) }, nil
 }
 
+// confirmPublished is for the published contract, which has no feed: it asks the hub about each key.
 func (p *Plane) confirmPublished(ctx context.Context, userID string, keys []tenancy.KeyRecord) (_ tenancy.AccountStatus, kept []tenancy.KeyRecord, _ func() error, _ error) {
 	_, record, err := p.ConfirmUser(ctx, userID)
 	if err != nil {

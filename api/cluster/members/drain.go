@@ -42,21 +42,21 @@ type Drain struct {
 // DrainMember marks a member (by id or unique name) as draining; the leader then takes it out step by step. Called again, it
 // only returns the state. Errors are *apierror.Error: CONFLICT with the numbers if it would cost the quorum.
 func (g *Group) DrainMember(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
-	return g.steer(ctx, p, g.drain, name)
+	return g.requestOnLeader(ctx, p, g.drain, name)
 }
 
 // UndrainMember cancels a drain. A node that was demoted already becomes a voter again. Errors are *apierror.Error.
 func (g *Group) UndrainMember(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
-	return g.steer(ctx, p, g.undrain, name)
+	return g.requestOnLeader(ctx, p, g.undrain, name)
 }
 
 // RemoveMember removes a dead member for good. Errors are *apierror.Error: CONFLICT if the member answers, or if its removal
 // would cost the quorum.
 func (g *Group) RemoveMember(ctx context.Context, p tenancy.Principal, name string) (Drain, error) {
-	return g.steer(ctx, p, g.remove, name)
+	return g.requestOnLeader(ctx, p, g.remove, name)
 }
 
-func (g *Group) steer(ctx context.Context, p tenancy.Principal, what operation.Operation[string, string], name string) (Drain, error) {
+func (g *Group) requestOnLeader(ctx context.Context, p tenancy.Principal, what operation.Operation[string, string], name string) (Drain, error) {
 	id, err := what.Do(ctx, p, name)
 	if err != nil {
 		return Drain{}, err

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Config holds what a group depends on. All fields are required.
+// Config holds what a group depends on. A field is required unless its comment says otherwise.
 type Config struct {
 	Machine *fsm.StateMachine
 	Node    *raft.Node

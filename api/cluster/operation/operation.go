@@ -40,9 +40,9 @@ type Table struct {
 
 // row is an operation as the leader runs it.
 type row struct {
-	name     string
-	function tenancy.Permission
-	run      func(ctx context.Context, p tenancy.Principal, in []byte) (Result, error)
+	name       string
+	permission tenancy.Permission
+	run        func(ctx context.Context, p tenancy.Principal, in []byte) (Result, error)
 }
 
 // Request is an operation as it is forwarded to the leader.
@@ -94,7 +94,7 @@ type Operation[In, Out any] struct {
 
 // Add adds an operation to the table. run runs on the leader and returns the log index of its effect.
 func Add[In, Out any](t *Table, name string, f tenancy.Permission, run func(ctx context.Context, p tenancy.Principal, in In) (Out, uint64, error)) Operation[In, Out] {
-	t.rows[name] = row{name: name, function: f, run: func(ctx context.Context, p tenancy.Principal, body []byte) (Result, error) {
+	t.rows[name] = row{name: name, permission: f, run: func(ctx context.Context, p tenancy.Principal, body []byte) (Result, error) {
 		var in In
 		if err := peer.Unmarshal(body, &in); err != nil {
 			return Result{}, fmt.Errorf("decode %s: %w", name, err)
@@ -131,12 +131,12 @@ func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, ou
 		return fmt.Errorf("encode %s: %w", name, err)
 	}
 	r := t.rows[name]
-	if err := t.config.Gate.Check(p, r.function); err != nil {
+	if err := t.config.Gate.Check(p, r.permission); err != nil {
 		return err
 	}
 	cause := attribution.Of(ctx)
 	if cause == nil {
-		ctx, cause = attribution.With(ctx, attribution.Origin{Function: r.function.Name(), KeyID: oauth.ShortKeyID(p.KeyID())}, false)
+		ctx, cause = attribution.With(ctx, attribution.Origin{Function: r.permission.Name(), KeyID: oauth.ShortKeyID(p.KeyID())}, false)
 	}
 	result, err := leader.Do(ctx, t.config.Leader, func(term uint64) (Result, error) {
 		if err := t.catchUp(ctx, term, r); err != nil {
@@ -145,7 +145,7 @@ func (t *Table) do(ctx context.Context, p tenancy.Principal, name string, in, ou
 		return r.run(ctx, p, body)
 	}, func(node string, _ uint64) (Result, error) {
 		ctx := ctx
-		if r.function != tenancy.PermissionDatabaseWrite { // a client cancels a copy by hanging up
+		if r.permission != tenancy.PermissionDatabaseWrite { // a client cancels a copy by hanging up
 			var release func()
 			ctx, release = outlasting(ctx)
 			defer release()
@@ -192,7 +192,7 @@ func outlasting(ctx context.Context) (_ context.Context, release func()) {
 // not wait for the machine.
 func (t *Table) catchUp(ctx context.Context, term uint64, r row) error {
 	index, err := t.config.Leader.Confirm(ctx, term)
-	if err != nil || t.config.Steers(r.function) {
+	if err != nil || t.config.Steers(r.permission) {
 		return err
 	}
 	return t.config.Node.WaitApplied(ctx, index)
@@ -230,10 +230,10 @@ func (t *Table) serve(ctx context.Context, _ string, encoded []byte) ([]byte, er
 	if !known {
 		return nil, peer.Refuse(peer.CodeRefused, "unknown operation %q", request.Name)
 	}
-	if !t.config.Steers(r.function) {
+	if !t.config.Steers(r.permission) {
 		defer t.config.Begin()()
 	}
-	origin := attribution.Origin{Function: r.function.Name(), Action: request.audit.Action, KeyID: oauth.ShortKeyID(request.KeyID), RequestID: request.audit.RequestID}
+	origin := attribution.Origin{Function: r.permission.Name(), Action: request.audit.Action, KeyID: oauth.ShortKeyID(request.KeyID), RequestID: request.audit.RequestID}
 	ctx, cause := attribution.With(ctx, origin, request.audit.Collects)
 	result, err := t.runFor(ctx, term, r, &request)
 	changes := cause.Take()
@@ -260,7 +260,7 @@ func (t *Table) runFor(ctx context.Context, term uint64, r row, request *Request
 	if err != nil {
 		return Result{}, err
 	}
-	if err := t.config.Gate.Check(p, r.function); err != nil {
+	if err := t.config.Gate.Check(p, r.permission); err != nil {
 		return Result{}, err
 	}
 	return r.run(ctx, p, request.Body)

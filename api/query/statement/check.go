@@ -35,6 +35,7 @@ func (pr *Preparer) checkPlan(request Request, query *cypher.Query) error {
 	if request.ReadOnly && query.Writes() {
 		return apierror.ReadOnly("Only read-only queries are allowed here, but this query would change the %s", changedBy[kind])
 	}
+	// A tool's or a route's own permission does not cover changes of the schema, once the cluster supports data roles.
 	if kind == cypher.KindSchemaWrite && query.Writes() && !definesOwnSchema(request.Function) && pr.machine.Features().CheckRoles() == nil {
 		return pr.gate.Check(request.Principal, tenancy.PermissionSchemaWrite)
 	}

@@ -22,34 +22,34 @@ var errNoRoomForEvents = errors.New("the disks have no room for the events of th
 
 // checkCapacity rejects a write, or its next part, that does not fit on a voter's disk or into this node's memory (R21). The write has
 // begun on base.
-func (l *writeQueue) checkCapacity(base *graph.Graph, p graph.Part) error {
+func (q *writeQueue) checkCapacity(base *graph.Graph, p graph.Part) error {
 	before, on, after := base.Meta(), p.On.Meta(), p.Built.Meta()
 	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
-	if short := l.set.config.Node.CheckDisks(); short != nil {
+	if short := q.set.config.Node.CheckDisks(); short != nil {
 		if grows {
 			return short
 		}
-		if err := l.claimForLog(&p.Changes, on, after); err != nil {
+		if err := q.claimForLog(&p.Changes, on, after); err != nil {
 			return err
 		}
 	}
-	if err := l.claimForGrowth(&p.Changes, before, on, after); err != nil {
+	if err := q.claimForGrowth(&p.Changes, before, on, after); err != nil {
 		return err
 	}
-	if err := l.claimForEvents(before, on, after); err != nil {
+	if err := q.claimForEvents(before, on, after); err != nil {
 		return err
 	}
-	return l.set.config.Machine.Indexer().AwaitRoom(l.alive, l.place, base, p.Built)
+	return q.set.config.Machine.Indexer().AwaitRoom(q.alive, q.place, base, p.Built)
 }
 
 // claimForGrowth claims room for the data that a write or its part adds between two versions. The state of a follower's disk is a second
 // old, and a tenant can send more than its reserve in that time. Index entries count as storage, but take no room on a disk, so the size
 // of the changes bounds the claim.
-func (l *writeQueue) claimForGrowth(changes *graph.Changes, base, from, to graph.Meta) error {
+func (q *writeQueue) claimForGrowth(changes *graph.Changes, base, from, to graph.Meta) error {
 	if to.Bytes <= max(base.Bytes, from.Bytes) {
 		return nil
 	}
-	return l.set.config.Node.ClaimRoom(l.place.Tenant, diskCopies*min(to.Bytes-from.Bytes, loggedBytes(changes)))
+	return q.set.config.Node.ClaimRoom(q.place.Tenant, diskCopies*min(to.Bytes-from.Bytes, loggedBytes(changes)))
 }
 
 // loggedBytes returns what changes take in the log.
@@ -66,21 +66,21 @@ const smallChangeBytes = 4 << 10
 
 // claimForLog claims room for what changes take in the log, beyond what they free and beyond their events. They may be large although the
 // data does not grow, as when a statement deletes what it has created. Those of a delete are smaller than what it frees.
-func (l *writeQueue) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
+func (q *writeQueue) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
 	logged := loggedBytes(changes)
 	covered := smallChangeBytes + from.Bytes - min(from.Bytes, to.Bytes) + to.Capture.Bytes - min(to.Capture.Bytes, from.Capture.Bytes)
 	if logged <= covered {
 		return nil
 	}
-	return l.set.config.Node.ClaimRoom(l.place.Tenant, logged-covered)
+	return q.set.config.Node.ClaimRoom(q.place.Tenant, logged-covered)
 }
 
 // claimForEvents claims room for the events that a write or its part appends between two versions.
-func (l *writeQueue) claimForEvents(base, from, to graph.Meta) error {
+func (q *writeQueue) claimForEvents(base, from, to graph.Meta) error {
 	if to.Capture.Bytes <= from.Capture.Bytes || to.Capture.First != from.Capture.First && from.Capture.Mode != graph.CaptureOff {
 		return nil // a move that begins a stream anew takes over its source's count
 	}
-	err := l.set.config.Node.ClaimRoom(l.place.Tenant, diskCopies*(to.Capture.Bytes-from.Capture.Bytes))
+	err := q.set.config.Node.ClaimRoom(q.place.Tenant, diskCopies*(to.Capture.Bytes-from.Capture.Bytes))
 	if err != nil && to.Bytes < base.Bytes {
 		return errNoRoomForEvents
 	}
@@ -93,7 +93,7 @@ const freeingRewriteBytes = 1 << 20
 
 // claimForRewrites claims room for the records that a write or its part stores again. The write has begun on base, and this part
 // on on. layered is nil, or sums up the parts: their records wait in a layer, and are all stored once more when that is merged.
-func (l *writeQueue) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
+func (q *writeQueue) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
 	rewritten, err := dryRun.RewrittenBytes(on)
 	if err != nil || rewritten == 0 {
 		return err
@@ -106,12 +106,12 @@ func (l *writeQueue) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, l
 	if freed := base.Bytes - min(base.Bytes, dryRun.Meta().Bytes); max(rewritten, later) <= min(freed, freeingRewriteBytes) {
 		return nil
 	}
-	return l.set.config.Node.ClaimRewrite(l.place.Tenant, rewritten, later)
+	return q.set.config.Node.ClaimRewrite(q.place.Tenant, rewritten, later)
 }
 
 // maxEventBytes returns the size of events beyond which a job's write to base goes without them.
-func (l *writeQueue) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) uint64 {
-	account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant)
+func (q *writeQueue) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Draft) uint64 {
+	account, ok := q.set.config.Machine.Registry().Account(q.place.Tenant)
 	switch {
 	case !ok:
 		return 0
@@ -120,5 +120,5 @@ func (l *writeQueue) maxEventBytes(job *Job, base *graph.Graph, draft *graph.Dra
 	case job.withoutEvents:
 		return 0
 	}
-	return min(fsm.EventLimit(account.Limits), l.set.config.Node.UnclaimedRoomBytes(l.place.Tenant)/diskCopies)
+	return min(fsm.EventLimit(account.Limits), q.set.config.Node.UnclaimedRoomBytes(q.place.Tenant)/diskCopies)
 }

@@ -46,16 +46,16 @@ type batch struct {
 
 // compute executes queued jobs until the batch is full or the queue is empty. Each job sees the changes of the previous
 // ones.
-func (l *writeQueue) compute() *batch {
-	l.publishFreeIDs(nil)
+func (q *writeQueue) compute() *batch {
+	q.publishFreeIDs(nil)
 	b := &batch{}
-	pinned, err := l.base()
+	pinned, err := q.base()
 	if err == nil {
 		b.pinned = pinned
-		err = l.set.config.Machine.Integrity().CheckWritable(l.place.Tenant, l.place.Database)
+		err = q.set.config.Machine.Integrity().CheckWritable(q.place.Tenant, q.place.Database)
 	}
 	if err != nil {
-		for t := range l.dequeue(func() bool { return len(b.members) < maxBatchJobs }) {
+		for t := range q.dequeue(func() bool { return len(b.members) < maxBatchJobs }) {
 			b.members = append(b.members, &member{ticket: t, err: err})
 		}
 		return b
@@ -64,20 +64,20 @@ func (l *writeQueue) compute() *batch {
 	applied := pinned.Graph
 	current, started, size := applied, time.Now(), 0
 	hasRoom := func() bool {
-		return len(b.members) < l.batchJobs && size < maxBatchBytes && time.Since(started) < l.batchTime
+		return len(b.members) < q.batchJobs && size < maxBatchBytes && time.Since(started) < q.batchTime
 	}
-	for t := range l.dequeue(hasRoom) {
-		if l.handleIDRequest(t, current) {
+	for t := range q.dequeue(hasRoom) {
+		if q.handleIDRequest(t, current) {
 			continue
 		}
-		draft, large := l.draft(t, current, len(b.members) == 0)
-		m, built := l.execute(t, current, last, draft, large)
+		draft, large := q.draft(t, current, len(b.members) == 0)
+		m, built := q.execute(t, current, last, draft, large)
 		if large.begun() {
 			b.large = large
 			break
 		}
 		if m == nil { // the write is too large for one command, so it must be the first job of the next batch
-			l.requeue([]*ticket{t})
+			q.requeue([]*ticket{t})
 			break
 		}
 		if m.err == errLocked {
@@ -86,13 +86,13 @@ func (l *writeQueue) compute() *batch {
 		}
 		b.members = append(b.members, m)
 		if m.write != nil {
-			l.locks.NoteWrite(t.job.locks)
+			q.locks.NoteWrite(t.job.locks)
 			last, current = m, built
 			size += len(m.encoded)
 		}
 	}
 	if b.large == nil {
-		l.publishFreeIDs(current)
+		q.publishFreeIDs(current)
 	}
 	return b
 }
@@ -100,23 +100,23 @@ func (l *writeQueue) compute() *batch {
 // base returns the applied graph version on which the next batch starts. It waits until the indexes that check
 // constraints are built, and for the first batch of a term until all range indexes are (R19). The tenant must also fit
 // into memory (R21). Queued jobs may expire during this wait.
-func (l *writeQueue) base() (fsm.Pinned, error) {
-	if l.set.config.Machine.Registry().Retained(l.place) {
+func (q *writeQueue) base() (fsm.Pinned, error) {
+	if q.set.config.Machine.Registry().Retained(q.place) {
 		return fsm.Pinned{}, ErrReplaced
 	}
 	need := graph.NeedConstraints
-	if !l.indexesReady {
+	if !q.indexesReady {
 		need = graph.NeedRanges
 	}
-	pinned, err := l.set.config.Machine.Writable(l.alive, l.place.Tenant, l.place.Database, need)
-	l.indexesReady = l.indexesReady || err == nil
+	pinned, err := q.set.config.Machine.Writable(q.alive, q.place.Tenant, q.place.Database, need)
+	q.indexesReady = q.indexesReady || err == nil
 	return pinned, err
 }
 
 // draft returns the draft to which a job writes. Only the first job of a batch may exceed the size of one command,
 // because its parts must not depend on uncommitted writes.
-func (l *writeQueue) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
-	stamp := l.nextStamp(on.Stamp())
+func (q *writeQueue) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft, *largeWrite) {
+	stamp := q.nextStamp(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes}
 	if !first {
 		limits.BoundIndexWork = true // a job that hits this bound is executed again as the first job of a batch
@@ -125,37 +125,37 @@ func (l *writeQueue) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft
 	}
 	limits.MaxOperations = math.MaxInt
 	draft := graph.NewDraft(on, stamp, limits)
-	w := &largeWrite{writeQueue: l, ticket: t, base: on, draft: draft}
-	draft.HandOut(w.firstPart(), func() graph.VersionID { return l.nextStamp(on.Stamp()) }, w.send)
+	w := &largeWrite{writeQueue: q, ticket: t, base: on, draft: draft}
+	draft.HandOut(w.firstPart(), func() graph.VersionID { return q.nextStamp(on.Stamp()) }, w.send)
 	return draft, w
 }
 
-// ErrNeedsApplied is the error of a job that reads from the store what belongs to its version. The write queue runs it again as the first of
-// a batch, which begins on the applied version.
+// ErrNeedsApplied is the error of a job that must read stored records, such as events, but runs on a version that is not stored yet.
+// The write queue runs it again as the first of a batch, which begins on the applied version.
 var ErrNeedsApplied = errors.New("the version is not applied yet")
 
 // execute runs one job on a draft of current. It returns the job's batch member and, if the job has a command to
 // propose, the resulting graph version. The member is nil if the job was proposed in parts, or must be executed again
 // as the first job of a batch.
-func (l *writeQueue) execute(t *ticket, current *graph.Graph, after *member, draft *graph.Draft, large *largeWrite) (*member, *graph.Graph) {
+func (q *writeQueue) execute(t *ticket, current *graph.Graph, after *member, draft *graph.Draft, large *largeWrite) (*member, *graph.Graph) {
 	m := &member{ticket: t, after: after}
 	if t.ctx.Err() != nil {
 		m.err = ErrExpired
 		return m, nil
 	}
-	if replayed := l.replay(m); replayed {
+	if replayed := q.replay(m); replayed {
 		return m, nil
 	}
-	if m.err = l.checkIDForm(t.job); m.err != nil {
+	if m.err = q.checkIDForm(t.job); m.err != nil {
 		return m, nil
 	}
-	if _, replacing := l.set.replacing.Load(l.place); replacing {
+	if _, replacing := q.set.replacing.Load(q.place); replacing {
 		m.err = ErrReplacing
 		return m, nil
 	}
 	t.phases.next(phase.Execute)
 	defer t.work.end()
-	err := l.runLocking(m, current, draft)
+	err := q.runLocking(m, current, draft)
 	if large.begun() {
 		large.member, large.err = m, err
 		return nil, nil
@@ -167,7 +167,7 @@ func (l *writeQueue) execute(t *ticket, current *graph.Graph, after *member, dra
 	case large == nil && (tooLarge(err) || errors.Is(err, ErrNeedsApplied)):
 		return nil, nil
 	case err != nil && t.job.Idempotency != nil && isViolation(err):
-		return l.stageViolation(m, current, l.nextStamp(current.Stamp()), err)
+		return q.stageViolation(m, current, q.nextStamp(current.Stamp()), err)
 	case err != nil:
 		m.result, m.err = Result{}, err
 		if t.work.end(); t.ctx.Err() != nil { // a cancelled job can be answered now, because its error does not depend on uncommitted writes
@@ -177,12 +177,12 @@ func (l *writeQueue) execute(t *ticket, current *graph.Graph, after *member, dra
 	case draft.Empty() && t.job.Idempotency == nil:
 		return m, nil
 	}
-	return l.stage(m, current, draft)
+	return q.stage(m, current, draft)
 }
 
-// run executes the job on a draft of current, notes when data expires next, captures its changes, and frees the names that it leaves unused.
-// Those that old data has left unused go first, since they count for the limit.
-func (l *writeQueue) run(m *member, current *graph.Graph, draft *graph.Draft) error {
+// run executes the job on a draft of current, notes when data expires next, captures its changes, and frees the labels, types and
+// property keys that it leaves unused. Names that were unused before are freed first, since they count towards the limit on names.
+func (q *writeQueue) run(m *member, current *graph.Graph, draft *graph.Draft) error {
 	if current.NamesMayBeInTheWay() {
 		if err := draft.FreeUnusedNames(); err != nil {
 			return err
@@ -194,9 +194,9 @@ func (l *writeQueue) run(m *member, current *graph.Graph, draft *graph.Draft) er
 			return err
 		}
 	}
-	err := l.evaluate(m, current, draft)
+	err := q.evaluate(m, current, draft)
 	if err == nil {
-		err = l.paceRest(m.ticket, draft, current)
+		err = q.paceRest(m.ticket, draft, current)
 	}
 	if err == nil && step != nil {
 		err = step.Write(current, draft)
@@ -210,7 +210,7 @@ func (l *writeQueue) run(m *member, current *graph.Graph, draft *graph.Draft) er
 		err = graph.NoteExpiry(draft)
 	}
 	if err == nil {
-		err = l.captureChanges(m.ticket, draft, current)
+		err = q.captureChanges(m.ticket, draft, current)
 	}
 	if err != nil {
 		return err
@@ -219,11 +219,11 @@ func (l *writeQueue) run(m *member, current *graph.Graph, draft *graph.Draft) er
 }
 
 // describe returns the origin of a job's events.
-func (l *writeQueue) describe(job *Job) (origin graph.EventOrigin) {
+func (q *writeQueue) describe(job *Job) (origin graph.EventOrigin) {
 	if job.Origin != nil {
 		origin = job.Origin()
 	}
-	origin.Server, origin.CommitMs = l.set.config.Node.Self().Name, l.set.config.NowMs()
+	origin.Server, origin.CommitMs = q.set.config.Node.Self().Name, q.set.config.NowMs()
 	if origin.StartMs == 0 || origin.StartMs > origin.CommitMs {
 		origin.StartMs = origin.CommitMs
 	}
@@ -231,28 +231,28 @@ func (l *writeQueue) describe(job *Job) (origin graph.EventOrigin) {
 }
 
 // evaluate writes the job's changes to the draft, and stores its result in m.
-func (l *writeQueue) evaluate(m *member, current *graph.Graph, draft *graph.Draft) error {
+func (q *writeQueue) evaluate(m *member, current *graph.Graph, draft *graph.Draft) error {
 	job := m.ticket.job
 	if job.Draft != nil {
-		l.releaseIDs(job)
+		q.releaseIDs(job)
 		if job.NewIDs {
-			l.skipReserved(draft, current.Meta())
+			q.skipReserved(draft, current.Meta())
 		}
 		if job.FreeIDs != nil {
-			*job.FreeIDs = l.freeIDs(current.Meta())
+			*job.FreeIDs = q.freeIDs(current.Meta())
 		}
 		if job.Owner.Job != "" {
-			l.beginWork(m.ticket)
-			if err := l.paceRest(m.ticket, draft, current); err != nil {
+			q.beginWork(m.ticket)
+			if err := q.paceRest(m.ticket, draft, current); err != nil {
 				return err
 			}
 		}
-		draft.OnLongWork(l.longWork(m.ticket))
+		draft.OnLongWork(q.longWork(m.ticket))
 		summary, err := runDraft(job, current, draft)
 		m.result = Result{Summary: summary}
 		return err
 	}
-	l.skipReserved(draft, current.Meta())
+	q.skipReserved(draft, current.Meta())
 	rows := NewRowBuffer(job.Encode, job.Options.Limits.MaxMemoryBytes, job.ReserveRows)
 	summary, err := runQuery(m.ticket, draft, rows)
 	m.result = rows.Result()
@@ -271,7 +271,7 @@ func runQuery(t *ticket, draft *graph.Draft, rows *RowBuffer) (summary cypher.Su
 }
 
 // stage builds the log command for a finished draft, and verifies it in a dry run (R12).
-func (l *writeQueue) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member, *graph.Graph) {
+func (q *writeQueue) stage(m *member, base *graph.Graph, draft *graph.Draft) (*member, *graph.Graph) {
 	if err := draft.Check(); err != nil { // a Cypher statement has already checked this, but Job.Draft may not have
 		m.result, m.err = Result{}, err
 		return m, nil
@@ -279,7 +279,7 @@ func (l *writeQueue) stage(m *member, base *graph.Graph, draft *graph.Draft) (*m
 	built := draft.Graph()
 	m.ticket.work.rest()
 	changes := draft.Changes()
-	err := l.checkCapacity(base, graph.Part{Changes: changes, On: base, Built: built})
+	err := q.checkCapacity(base, graph.Part{Changes: changes, On: base, Built: built})
 	if err == nil {
 		err = m.ticket.work.pace()
 	}
@@ -287,9 +287,9 @@ func (l *writeQueue) stage(m *member, base *graph.Graph, draft *graph.Draft) (*m
 		m.result, m.err = Result{}, err
 		return m, nil
 	}
-	write := l.command(m, changes)
+	write := q.command(m, changes)
 	addRows(m, write)
-	return l.dryRun(m, write, base, built, nil)
+	return q.dryRun(m, write, base, built, nil)
 }
 
 // addRows stores the result rows in the command if another node may need them: to replay an idempotent request, or to
@@ -305,24 +305,24 @@ func addRows(m *member, write *command.GraphWrite) {
 
 // stageViolation builds a command that changes no data, and only records a constraint violation under the client's
 // idempotency key (R10).
-func (l *writeQueue) stageViolation(m *member, base *graph.Graph, stamp graph.VersionID, refused error) (*member, *graph.Graph) {
+func (q *writeQueue) stageViolation(m *member, base *graph.Graph, stamp graph.VersionID, refused error) (*member, *graph.Graph) {
 	m.result, m.err = Result{}, refused
 	draft := graph.NewDraft(base, stamp, graph.DraftLimits{})
-	write := l.command(m, draft.Changes())
+	write := q.command(m, draft.Changes())
 	write.Refusal = encodeViolation(refused)
-	return l.dryRun(m, write, base, draft.Graph(), nil)
+	return q.dryRun(m, write, base, draft.Graph(), nil)
 }
 
 // dryRun verifies a write, or the last part of large, which is otherwise nil.
-func (l *writeQueue) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph, large *largeWrite) (*member, *graph.Graph) {
-	dryRun, err := l.set.config.Machine.DryRun(write, base, built)
+func (q *writeQueue) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph, large *largeWrite) (*member, *graph.Graph) {
+	dryRun, err := q.set.config.Machine.DryRun(write, base, built)
 	if err == nil && large != nil {
-		err = l.claimForRewrites(large.base.Meta(), base.Meta(), dryRun, &large.rewritten)
+		err = q.claimForRewrites(large.base.Meta(), base.Meta(), dryRun, &large.rewritten)
 	} else if err == nil {
-		err = l.claimForRewrites(base.Meta(), base.Meta(), dryRun, nil)
+		err = q.claimForRewrites(base.Meta(), base.Meta(), dryRun, nil)
 	}
 	if err == nil {
-		m.encoded, err = l.set.config.Machine.Encode(write)
+		m.encoded, err = q.set.config.Machine.Encode(write)
 	}
 	if err != nil {
 		m.result, m.err = Result{}, err
@@ -332,13 +332,13 @@ func (l *writeQueue) dryRun(m *member, write *command.GraphWrite, base, built *g
 	return m, built
 }
 
-func (l *writeQueue) command(m *member, changes graph.Changes) *command.GraphWrite {
+func (q *writeQueue) command(m *member, changes graph.Changes) *command.GraphWrite {
 	return &command.GraphWrite{
-		Header:      command.Header{Term: l.term, TimeMs: l.set.config.NowMs(), Request: m.ticket.job.Request},
-		Tenant:      l.place.Tenant,
-		Database:    l.place.Database,
+		Header:      command.Header{Term: q.term, TimeMs: q.set.config.NowMs(), Request: m.ticket.job.Request},
+		Tenant:      q.place.Tenant,
+		Database:    q.place.Database,
 		Idempotency: m.ticket.job.Idempotency,
 		Changes:     changes,
-		Stats:       l.encodeSummary(m),
+		Stats:       q.encodeSummary(m),
 	}
 }

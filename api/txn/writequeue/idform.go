@@ -20,14 +20,14 @@ func (s IDForms) With(form fn.IDForm) IDForms { return s | 1<<form }
 var errIDForm error = &ConflictError{About: "the tenant's setting cypher"}
 
 // checkIDForm returns an error unless the tenant keeps the form of element ids that a job has used.
-func (l *writeQueue) checkIDForm(job *Job) error {
+func (q *writeQueue) checkIDForm(job *Job) error {
 	if job.IDForms == 0 {
 		return nil
 	}
-	if _, changing := l.set.changingIDForm.Load(l.place.Tenant); changing { // before the registry, which is new once this is over
+	if _, changing := q.set.changingIDForm.Load(q.place.Tenant); changing { // before the registry, which is new once this is over
 		return errIDForm
 	}
-	account, ok := l.set.config.Machine.Registry().Account(l.place.Tenant)
+	account, ok := q.set.config.Machine.Registry().Account(q.place.Tenant)
 	if ok && job.IDForms != IDForms(0).With(answer.IDForm(account.Cypher)) {
 		return errIDForm
 	}

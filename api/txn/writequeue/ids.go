@@ -54,33 +54,33 @@ func (l *Set) existingWriteQueue(term uint64, place fsm.Place) *writeQueue {
 
 // publishFreeIDs records the next free ids of the last executed version, so that reservations can be served without
 // queueing. A nil version makes them queue again.
-func (l *writeQueue) publishFreeIDs(last *graph.Graph) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.free = nil
+func (q *writeQueue) publishFreeIDs(last *graph.Graph) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.free = nil
 	if last != nil {
 		next := nextIDs(last.Meta())
-		l.free = &next
+		q.free = &next
 	}
 }
 
 // tryReserve serves a reservation without queueing. It returns false if the write queue is executing a batch.
-func (l *writeQueue) tryReserve(wanted *reservation) (done bool, err error) {
-	if l == nil {
+func (q *writeQueue) tryReserve(wanted *reservation) (done bool, err error) {
+	if q == nil {
 		return false, nil
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.free == nil || l.closed {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.free == nil || q.closed {
 		return false, nil
 	}
-	free := *l.free
-	if applied, err := l.set.config.Machine.Meta(l.place.Tenant, l.place.Database); err == nil { // a swap advances the ids without a batch
+	free := *q.free
+	if applied, err := q.set.config.Machine.Meta(q.place.Tenant, q.place.Database); err == nil { // a swap advances the ids without a batch
 		for kind, next := range nextIDs(applied) {
 			free[kind] = max(free[kind], next)
 		}
 	}
-	return true, l.reserveBlock(wanted, free)
+	return true, q.reserveBlock(wanted, free)
 }
 
 // ReleaseIDs makes the unused remainders of reserved id blocks available again. It does not wait. If the term has ended
@@ -96,12 +96,12 @@ func (l *Set) ReleaseIDs(term uint64, place fsm.Place, unused [2]graph.Block) {
 
 // handleIDRequest serves a job that only reserves or releases ids, and so needs no command. It returns false for any
 // other job.
-func (l *writeQueue) handleIDRequest(t *ticket, current *graph.Graph) (done bool) {
+func (q *writeQueue) handleIDRequest(t *ticket, current *graph.Graph) (done bool) {
 	switch {
 	case t.job.reservation != nil:
-		l.reserve(t, current)
+		q.reserve(t, current)
 	case t.job.releasesIDs:
-		l.releaseIDs(t.job)
+		q.releaseIDs(t.job)
 		t.answer(Result{}, nil)
 	default:
 		return false
@@ -109,18 +109,18 @@ func (l *writeQueue) handleIDRequest(t *ticket, current *graph.Graph) (done bool
 	return true
 }
 
-func (l *writeQueue) reserve(t *ticket, current *graph.Graph) {
-	t.answer(Result{}, l.reserveBlock(t.job.reservation, nextIDs(current.Meta())))
+func (q *writeQueue) reserve(t *ticket, current *graph.Graph) {
+	t.answer(Result{}, q.reserveBlock(t.job.reservation, nextIDs(current.Meta())))
 }
 
 // reserveBlock reserves a block above all ids that are in use or already reserved.
-func (l *writeQueue) reserveBlock(r *reservation, next [2]uint64) error {
-	first := max(next[r.kind], l.reserved[r.kind])
+func (q *writeQueue) reserveBlock(r *reservation, next [2]uint64) error {
+	first := max(next[r.kind], q.reserved[r.kind])
 	if first+r.count > next[r.kind]+maxReserved {
 		return ErrReserved
 	}
 	r.block = graph.Block{First: first, Count: r.count}
-	l.reserved[r.kind] = first + r.count
+	q.reserved[r.kind] = first + r.count
 	return nil
 }
 
@@ -129,43 +129,43 @@ func nextIDs(meta graph.Meta) [2]uint64 {
 }
 
 // freeIDs returns the lowest node and relationship ids that are neither in use nor reserved.
-func (l *writeQueue) freeIDs(meta graph.Meta) [2]uint64 {
+func (q *writeQueue) freeIDs(meta graph.Meta) [2]uint64 {
 	free := nextIDs(meta)
 	for kind := range free {
-		free[kind] = max(free[kind], l.reserved[kind])
+		free[kind] = max(free[kind], q.reserved[kind])
 	}
 	return free
 }
 
 // skipReserved makes a draft allocate its ids above all reserved blocks.
-func (l *writeQueue) skipReserved(draft *graph.Draft, meta graph.Meta) {
+func (q *writeQueue) skipReserved(draft *graph.Draft, meta graph.Meta) {
 	next := nextIDs(meta)
-	if l.reserved[graph.NodeEntity] <= next[graph.NodeEntity] && l.reserved[graph.RelationshipEntity] <= next[graph.RelationshipEntity] {
+	if q.reserved[graph.NodeEntity] <= next[graph.NodeEntity] && q.reserved[graph.RelationshipEntity] <= next[graph.RelationshipEntity] {
 		return
 	}
-	draft.UseIDs(max(next[graph.NodeEntity], l.reserved[graph.NodeEntity]),
-		max(next[graph.RelationshipEntity], l.reserved[graph.RelationshipEntity]))
+	draft.UseIDs(max(next[graph.NodeEntity], q.reserved[graph.NodeEntity]),
+		max(next[graph.RelationshipEntity], q.reserved[graph.RelationshipEntity]))
 }
 
 // tryReleaseIDs releases a job's unused ids without queueing. It returns false if the write queue is executing a batch.
-func (l *writeQueue) tryReleaseIDs(job *Job) bool {
-	if l == nil {
+func (q *writeQueue) tryReleaseIDs(job *Job) bool {
+	if q == nil {
 		return false
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.free != nil {
-		l.releaseIDs(job)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.free != nil {
+		q.releaseIDs(job)
 	}
-	return l.free != nil
+	return q.free != nil
 }
 
 // releaseIDs releases the job's unused id blocks, provided that no higher block has been reserved since. It clears
 // Job.Unused, so that executing the job again does not release them twice.
-func (l *writeQueue) releaseIDs(job *Job) {
+func (q *writeQueue) releaseIDs(job *Job) {
 	for kind, block := range job.Unused {
-		if block.Count > 0 && block.First+block.Count == l.reserved[kind] {
-			l.reserved[kind] = block.First
+		if block.Count > 0 && block.First+block.Count == q.reserved[kind] {
+			q.reserved[kind] = block.First
 		}
 	}
 	job.Unused = [2]graph.Block{}

@@ -88,14 +88,14 @@ func (l *Set) Run(ctx context.Context, term uint64, place fsm.Place, job *Job) (
 }
 
 // checkWritable returns why no write of the write queue can be applied: its database was replaced or dropped, or its tenant has left.
-func (l *writeQueue) checkWritable() error {
-	registry := l.set.config.Machine.Registry()
-	switch _, exists := registry.Account(l.place.Tenant); {
-	case registry.Retained(l.place):
+func (q *writeQueue) checkWritable() error {
+	registry := q.set.config.Machine.Registry()
+	switch _, exists := registry.Account(q.place.Tenant); {
+	case registry.Retained(q.place):
 		return ErrReplaced
-	case registry.CheckOwned(l.place.Tenant) != nil:
+	case registry.CheckOwned(q.place.Tenant) != nil:
 		return fsm.ErrTenantMoving
-	case !exists || !registry.Has(l.place.Tenant, l.place.Database):
+	case !exists || !registry.Has(q.place.Tenant, q.place.Database):
 		return fsm.ErrDatabaseUnknown
 	}
 	return nil
@@ -103,25 +103,25 @@ func (l *writeQueue) checkWritable() error {
 
 // runLocking executes the job and acquires the locks for its changes. It returns errLocked if a transaction holds one
 // of them. The locks stay until the end of the batch, even if the job's caller gives up: its write may still be applied.
-func (l *writeQueue) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
+func (q *writeQueue) runLocking(m *member, current *graph.Graph, draft *graph.Draft) error {
 	job := m.ticket.job
 	if job.locks == nil {
-		return l.run(m, current, draft)
+		return q.run(m, current, draft)
 	}
 	if !job.locks.Pin() {
 		return lock.ErrReleased
 	}
-	l.lockOwners = append(l.lockOwners, job.locks)
+	q.lockOwners = append(q.lockOwners, job.locks)
 	job.locked = false
 	if job.Locks != nil { // the keys of a commit are known before it runs
 		job.locks.BeginCommit()
 		if err := job.tryLocks(); err != nil {
 			return err
 		}
-		return l.run(m, current, draft)
+		return q.run(m, current, draft)
 	}
 	job.locks.BeginOn(draft)
-	err := l.run(m, current, draft)
+	err := q.run(m, current, draft)
 	switch {
 	case job.locked: // a part of a large write hit a lock; the query may have wrapped or replaced that error
 		return errLocked
@@ -134,11 +134,11 @@ func (l *writeQueue) runLocking(m *member, current *graph.Graph, draft *graph.Dr
 }
 
 // unpinLocks ends a batch for the owners of its locks.
-func (l *writeQueue) unpinLocks() {
-	for _, owner := range l.lockOwners {
+func (q *writeQueue) unpinLocks() {
+	for _, owner := range q.lockOwners {
 		owner.Unpin()
 	}
-	l.lockOwners = nil
+	q.lockOwners = nil
 }
 
 // tryLocks acquires the locks for the job's changes so far, without waiting. It returns errLocked if a transaction

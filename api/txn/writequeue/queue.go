@@ -62,26 +62,26 @@ func newWriteQueue(set *Set, place fsm.Place, term uint64) *writeQueue {
 
 // push queues a ticket and starts a worker if the write queue has none. The caller holds Set.mu, so the write queue cannot be
 // closed concurrently.
-func (l *writeQueue) push(t *ticket) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.queue) >= maxQueue {
+func (q *writeQueue) push(t *ticket) error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.queue) >= maxQueue {
 		return ErrQueueFull
 	}
-	l.queue = append(l.queue, t)
-	if !l.working {
-		l.working = true
-		l.set.workers.start(l.work)
+	q.queue = append(q.queue, t)
+	if !q.working {
+		q.working = true
+		q.set.workers.start(q.work)
 	}
 	return nil
 }
 
 // dequeue yields queued tickets for as long as hasRoom returns true. The caller must answer or requeue every ticket
 // that it receives. hasRoom is checked before a ticket is removed, so that none is dropped.
-func (l *writeQueue) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
+func (q *writeQueue) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
 	return func(take func(*ticket) bool) {
 		for hasRoom() {
-			t := l.pop()
+			t := q.pop()
 			if t == nil || !take(t) {
 				return
 			}
@@ -90,66 +90,66 @@ func (l *writeQueue) dequeue(hasRoom func() bool) iter.Seq[*ticket] {
 }
 
 // pop removes the first queued ticket, or returns nil. Only dequeue calls it.
-func (l *writeQueue) pop() *ticket {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.queue) == 0 {
+func (q *writeQueue) pop() *ticket {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.queue) == 0 {
 		return nil
 	}
-	t := l.queue[0]
-	l.queue[0] = nil
-	l.queue = l.queue[1:]
+	t := q.queue[0]
+	q.queue[0] = nil
+	q.queue = q.queue[1:]
 	return t
 }
 
 // requeue puts tickets back at the front of the queue, preserving their order (R11). If the write queue is closed, it fails
 // them with leader.ErrNotTaken.
-func (l *writeQueue) requeue(tickets []*ticket) {
-	l.mu.Lock()
-	closed := l.closed
+func (q *writeQueue) requeue(tickets []*ticket) {
+	q.mu.Lock()
+	closed := q.closed
 	if !closed {
-		l.queue = slices.Concat(tickets, l.queue)
+		q.queue = slices.Concat(tickets, q.queue)
 	}
-	l.mu.Unlock()
+	q.mu.Unlock()
 	if closed {
 		failAll(tickets, leader.ErrNotTaken)
 	}
 }
 
 // remove deletes a ticket from the queue. It returns false if the ticket is no longer queued.
-func (l *writeQueue) remove(t *ticket) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	i := slices.Index(l.queue, t)
+func (q *writeQueue) remove(t *ticket) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	i := slices.Index(q.queue, t)
 	if i < 0 {
 		return false
 	}
-	l.queue = slices.Delete(l.queue, i, i+1)
+	q.queue = slices.Delete(q.queue, i, i+1)
 	return true
 }
 
-func (l *writeQueue) close() {
-	l.mu.Lock()
-	l.closed = true
-	queued := l.queue
-	l.queue = nil
-	l.mu.Unlock()
-	l.end()
-	l.locks.Close(leader.ErrNotTaken)
+func (q *writeQueue) close() {
+	q.mu.Lock()
+	q.closed = true
+	queued := q.queue
+	q.queue = nil
+	q.mu.Unlock()
+	q.end()
+	q.locks.Close(leader.ErrNotTaken)
 	failAll(queued, leader.ErrNotTaken)
 }
 
 // work processes batches until the queue is empty. It is the only goroutine that executes writes for this database in
 // this term.
-func (l *writeQueue) work() {
-	for l.hasWork() {
-		l.batching <- struct{}{}
-		l.batch()
-		<-l.batching
-		if l.refused {
-			l.refused = false
+func (q *writeQueue) work() {
+	for q.hasWork() {
+		q.batching <- struct{}{}
+		q.batch()
+		<-q.batching
+		if q.refused {
+			q.refused = false
 			select {
-			case <-l.alive.Done():
+			case <-q.alive.Done():
 			case <-time.After(refusedPause):
 			}
 		}
@@ -160,36 +160,36 @@ func (l *writeQueue) work() {
 // The end of the term ends the wait.
 const refusedPause = 20 * time.Millisecond
 
-func (l *writeQueue) batch() {
-	defer l.unpinLocks()
-	b := l.compute()
+func (q *writeQueue) batch() {
+	defer q.unpinLocks()
+	b := q.compute()
 	defer b.pinned.Release()
 	if b.large != nil {
 		b.large.end()
 		return
 	}
 	began := time.Now()
-	l.propose(b)
-	l.settle(b)
-	l.batchTime = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
+	q.propose(b)
+	q.settle(b)
+	q.batchTime = min(max(minBatchTime, 2*time.Since(began)), maxBatchTime)
 }
 
 // hasWork reports whether the queue holds any tickets. If it does not, the write queue is marked idle and its worker must
 // return.
-func (l *writeQueue) hasWork() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.working = len(l.queue) > 0
-	return l.working
+func (q *writeQueue) hasWork() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.working = len(q.queue) > 0
+	return q.working
 }
 
 // nextStamp returns a new version stamp, a pair of term and sequence number. Stamps only increase and are never reused.
-func (l *writeQueue) nextStamp(applied graph.VersionID) graph.VersionID {
-	if applied.Term == l.term && applied.Sequence > l.sequence {
-		l.sequence = applied.Sequence
+func (q *writeQueue) nextStamp(applied graph.VersionID) graph.VersionID {
+	if applied.Term == q.term && applied.Sequence > q.sequence {
+		q.sequence = applied.Sequence
 	}
-	l.sequence++
-	return graph.VersionID{Term: l.term, Sequence: l.sequence}
+	q.sequence++
+	return graph.VersionID{Term: q.term, Sequence: q.sequence}
 }
 
 func failAll(tickets []*ticket, err error) {

@@ -30,12 +30,12 @@ const (
 
 // replay checks, before a job is executed, whether its idempotency key already has a record. If so, it stores the
 // recorded result in m and returns true.
-func (l *writeQueue) replay(m *member) bool {
+func (q *writeQueue) replay(m *member) bool {
 	key := m.ticket.job.Idempotency
 	if key == nil {
 		return false
 	}
-	record, ok := l.set.config.Machine.PartRecord(l.place.Tenant, key)
+	record, ok := q.set.config.Machine.PartRecord(q.place.Tenant, key)
 	if !ok {
 		return false
 	}
@@ -221,11 +221,11 @@ type recordedSummary struct {
 }
 
 // encodeSummary encodes the summary of a write for its log command.
-func (l *writeQueue) encodeSummary(m *member) []byte {
+func (q *writeQueue) encodeSummary(m *member) []byte {
 	if m.ticket.job.Idempotency == nil {
-		return l.summary.encode(withinRecord(m.result.Summary))
+		return q.summary.encode(withinRecord(m.result.Summary))
 	}
-	return encodeCompactly(&recordedSummary{withinRecord(m.result.Summary), new(l.set.config.Machine.Registry().Origin(l.place))})
+	return encodeCompactly(&recordedSummary{withinRecord(m.result.Summary), new(q.set.config.Machine.Registry().Origin(q.place))})
 }
 
 // lastSummary caches the most recently encoded query summary, because consecutive small writes usually have identical

@@ -20,21 +20,21 @@ type work struct {
 }
 
 // beginWork starts to account for a job, unless that has begun.
-func (l *writeQueue) beginWork(t *ticket) {
+func (q *writeQueue) beginWork(t *ticket) {
 	if t.work != (work{}) {
 		return
 	}
 	if query, ok := t.job.Options.Pacer.(*running.Query); ok {
 		t.work.query = query
 	} else if t.job.Owner.Job != "" {
-		t.work.load = l.set.config.Running.Load(t.ctx, t.job.Owner)
+		t.work.load = q.set.config.Running.Load(t.ctx, t.job.Owner)
 	}
 }
 
 // paceRest begins the work that follows the evaluation of a job, if that may take long.
-func (l *writeQueue) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error {
+func (q *writeQueue) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error {
 	if draft.Bytes() > smallWriteBytes || base.Meta().Capture.Mode != graph.CaptureOff || migration.CountMarkers(base) > 0 {
-		l.beginWork(t)
+		q.beginWork(t)
 	}
 	if t.work == (work{}) {
 		return nil
@@ -44,10 +44,10 @@ func (l *writeQueue) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) 
 }
 
 // longWork returns the pause for a job that fills its draft itself. It begins the job's work when that turns out to be long.
-func (l *writeQueue) longWork(t *ticket) func() error {
+func (q *writeQueue) longWork(t *ticket) func() error {
 	var throttle exec.Throttle
 	return func() error {
-		if l.beginWork(t); t.work != (work{}) {
+		if q.beginWork(t); t.work != (work{}) {
 			return t.work.pace()
 		}
 		throttle.Offer()
@@ -84,11 +84,11 @@ func (m eventMemory) Reserve(bytes int64) (err error) {
 }
 
 // captureChanges appends the events of a job's draft.
-func (l *writeQueue) captureChanges(t *ticket, draft *graph.Draft, base *graph.Graph) error {
+func (q *writeQueue) captureChanges(t *ticket, draft *graph.Draft, base *graph.Graph) error {
 	defer draft.SetReserver(nil)
 	return graph.CaptureChanges(draft, func() (graph.EventOrigin, uint64) {
 		draft.SetReserver(eventMemory{t.work, draft.Graph().Meta().Bytes < base.Meta().Bytes})
-		return l.describe(t.job), l.maxEventBytes(t.job, base, draft)
+		return q.describe(t.job), q.maxEventBytes(t.job, base, draft)
 	})
 }
 

@@ -7,7 +7,8 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
-// Group is a variable of a quantified path: One node or relationship inside of it, and outside the List of them all.
+// Group is a variable of a quantified path. Inside the repeated pattern it is one node or relationship (One). Outside, it is the list of
+// all repetitions (List).
 type Group struct{ One, List *Symbol }
 
 // checkGroupNames rejects a variable of a quantified path that is also declared outside of it.
@@ -76,7 +77,7 @@ func (m *matcher) selector(path *ast.PathPattern, use *PathUse) error {
 	return nil
 }
 
-// acyclic adds the condition that a path repeats no node to its first one.
+// acyclic requires that a path visits no node twice. It attaches size(coll.distinct(nodes(p))) > length(p) to the path's first node.
 func (m *matcher) acyclic(path *ast.PathPattern, use *PathUse, first *Node) error {
 	for _, r := range use.Relationships {
 		if r.Acyclic = r.Variable && !r.Bound; r.Acyclic && r.Body == nil {

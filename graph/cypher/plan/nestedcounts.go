@@ -47,7 +47,7 @@ func (n *nestedCounts) consumerAfter(later []bind.Clause) *distantConsumer {
 	return nil
 }
 
-// noteRowCounter notes the query of a COUNT { } that has only one.
+// noteRowCounter notes the query inside a COUNT { }, unless that is a UNION of several.
 func (n *nestedCounts) noteRowCounter(e *ast.Subquery, u *bind.Union) {
 	n.countedPart = nil
 	if e.Kind == ast.SubqueryCount && len(u.Parts) == 1 && u.When == nil && n.on {

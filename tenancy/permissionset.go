@@ -105,7 +105,7 @@ func (s PermissionSet) Equal(other PermissionSet) bool {
 	return s.absent == other.absent && slices.Equal(s.names, other.names)
 }
 
-// Allows reports whether a key with this role and set has the function. A tenant's key never has an administrative one; an
+// Allows reports whether a key with this role and set has the permission. A tenant's key never has an administrative one; an
 // operator's key has only administrative ones and health.read, whatever it lists.
 func (s PermissionSet) Allows(role Role, f Permission) bool { return s.effective(role).has(f) }
 

@@ -1,6 +1,6 @@
 package tenancy
 
-// toolPrefix is the prefix of the functions of MCP tools.
+// toolPrefix is the prefix of the permissions of MCP tools.
 const toolPrefix = "mcp."
 
 // permissionRow describes one Permission.
@@ -14,7 +14,7 @@ type permissionRow struct {
 	erases         bool
 }
 
-// The functions of tenants.
+// The permissions of tenants.
 var (
 	PermissionCypherRead    = Permission{1}  // cypher.read
 	PermissionCypherWrite   = Permission{2}  // cypher.write
@@ -31,7 +31,7 @@ var (
 	PermissionKeyDerive     = Permission{13} // key.derive
 )
 
-// The functions of tenants' MCP tools. Those from create_entities to open_nodes have the names of the public memory server's tools.
+// The permissions of tenants' MCP tools. Those from create_entities to open_nodes have the names of the public memory server's tools.
 var (
 	PermissionMCPReadCypher         = Permission{14} // mcp.read_cypher
 	PermissionMCPWriteCypher        = Permission{15} // mcp.write_cypher
@@ -66,7 +66,7 @@ var (
 	PermissionMCPLimitScopes        = Permission{44} // mcp.limit_scopes
 )
 
-// The administrative functions, the operator's tools last. Operators have no tenant, so none is charged.
+// The administrative permissions, the operator's tools last. Operators have no tenant, so none is charged.
 var (
 	PermissionMetricsRead      = Permission{45} // metrics.read
 	PermissionClusterRead      = Permission{46} // cluster.read
@@ -99,20 +99,20 @@ var (
 	PermissionPeerJoin      = Permission{69} // peer.join
 )
 
-// lastListed is the number of the last function; the markers follow it.
+// lastListed is the number of the last permission; the markers follow it.
 const lastListed = 69
 
-// Markers for routes that require a key but no fixed function. They cannot be granted.
+// Markers for routes that require a key but no fixed permission. They cannot be granted.
 var (
-	// PermissionByPlan marks a route whose function depends on the query's plan (LAW 5): cypher.read, cypher.write,
+	// PermissionByPlan marks a route whose permission depends on the query's plan (LAW 5): cypher.read, cypher.write,
 	// schema.read or schema.write. The marker itself is never allowed.
 	PermissionByPlan = Permission{lastListed + 1}
-	// PermissionAnyKey marks routes that any valid key may use: /mcp, whose tools have functions of their own, and unknown
+	// PermissionAnyKey marks routes that any valid key may use: /mcp, whose tools have permissions of their own, and unknown
 	// paths.
 	PermissionAnyKey = Permission{lastListed + 2}
 )
 
-// permissionTable holds each Permission's row at its number; row 0 is no function. Numbers are never stored.
+// permissionTable holds each Permission's row at its number; row 0 is no permission. Numbers are never stored.
 var permissionTable = [...]permissionRow{
 	{},
 	{name: "cypher.read", authenticator: ByKey, charged: true},

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/scripts/test/seed"
 )
 
-// The names of all functions, repeated here so that a change of the table is noticed.
+// The names of all permissions, repeated here so that a change of the table is noticed.
 const (
 	promisedTenant = `cypher.read cypher.write schema.read schema.write stats.read database.read database.write
 		data.import data.export tx audit.read health.read key.derive`
@@ -97,7 +97,7 @@ func TestFunction_Charges(t *testing.T) {
 		}
 	}
 	if !PermissionByPlan.Charged() || PermissionAnyKey.Charged() {
-		t.Error("want FunctionByPlan charged, and FunctionAnyKey free")
+		t.Error("want PermissionByPlan charged, and PermissionAnyKey free")
 	}
 }
 
