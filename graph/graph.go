@@ -179,6 +179,14 @@ func ScalarProperty(g *Graph, id NodeID, name string) value.Value {
 // smallPropertiesBytes is the size of encoded properties up to which their decoding needs no reservation.
 const smallPropertiesBytes = 8 << 10
 
+// RecordBytes returns the size of what must be scanned to read the properties of an entity. For a node that includes its labels.
+func RecordBytes(g *Graph, entity EntityKind, id uint64) int {
+	if entity == NodeEntity {
+		return len(g.nodeRecord(NodeID(id)))
+	}
+	return len(g.relationshipProperties(RelationshipID(id)))
+}
+
 // DecodedBytes returns the most memory that all properties of an entity take once they are decoded, or 0 if that is little. A list of
 // small numbers takes 24 times its encoding, so those who account for memory reserve this much first.
 func DecodedBytes(g *Graph, entity EntityKind, id uint64) (bytes int) {

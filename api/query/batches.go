@@ -58,7 +58,7 @@ func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint
 	defer base.Release()
 	b := &batches{engine: e, ctx: ctx, run: r, term: term, index: max(index, base.Index)}
 	defer func() { b.newest.Release() }()
-	rows := writequeue.NewRowBuffer(r.Encoder().AppendRow, r.Options.Limits.MaxMemoryBytes, r.Running.ReserveOutput)
+	rows := writequeue.NewRowBuffer(new(r.Encoder()).AppendRow, r.Options.Limits.MaxMemoryBytes, r.Running.ReserveOutput)
 	summary, err := cypher.Transact(ctx, r.Query, base.Graph, r.Options, b, rows)
 	if err != nil {
 		return statement.Summary{}, b.after(r.EndCause(ctx, err))

@@ -51,7 +51,7 @@ func (e *Engine) writeHere(ctx context.Context, r *statement.Run, id command.Req
 		}
 		job := &writequeue.Job{
 			Query: r.Query, Options: r.Options, Request: id, Idempotency: e.idempotencyKey(r), Forwarded: r.Input.Forwarded,
-			Encode: r.Encoder().AppendRow, ReserveRows: r.Running.ReserveOutput, Wrote: r.Running.Wrote,
+			Encode: new(r.Encoder()).AppendRow, ReserveRows: r.Running.ReserveOutput, Wrote: r.Running.Wrote,
 			Waiter: e.transactions.WaiterOf(r), Migration: r.Input.Migration, Origin: r.Origin,
 		}
 		result, err := e.runInWriteQueue(ctx, r, term, job)

@@ -22,7 +22,7 @@ func AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
 }
 
 func appendJSONRow(dst []byte, g source, row []value.Value) ([]byte, error) {
-	w := &writer{dst: dst, graph: g, room: newRoom(dst, g)}
+	w := &writer{dst: dst, graph: g, room: g.room}
 	w.list(row)
 	return w.result(dst, w.dst)
 }
@@ -31,7 +31,7 @@ func appendJSONRow(dst []byte, g source, row []value.Value) ([]byte, error) {
 type writer struct {
 	dst   []byte
 	graph source
-	room
+	*room
 }
 
 func (w *writer) full() bool { return !w.has(len(w.dst)) }

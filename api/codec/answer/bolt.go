@@ -8,7 +8,7 @@ import (
 
 // appendBoltRow appends a row as a PackStream list.
 func (f Format) appendBoltRow(dst []byte, g source, row []value.Value) ([]byte, error) {
-	w := &boltWriter{dst: dst, graph: g, room: newRoom(dst, g), elementIDs: f == Bolt5 || f == Bolt6, form: packstream.Form{LocalSeconds: f == Bolt4Zone, NoVectors: f != Bolt6}}
+	w := &boltWriter{dst: dst, graph: g, room: g.room, elementIDs: f == Bolt5 || f == Bolt6, form: packstream.Form{LocalSeconds: f == Bolt4Zone, NoVectors: f != Bolt6}}
 	w.list(row)
 	return w.result(dst, w.dst)
 }
@@ -19,7 +19,7 @@ type boltWriter struct {
 	graph      source
 	elementIDs bool
 	form       packstream.Form
-	room
+	*room
 }
 
 func (w *boltWriter) full() bool { return !w.has(len(w.dst)) }

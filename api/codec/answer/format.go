@@ -28,20 +28,21 @@ const (
 // Known reports whether this node can write the format.
 func (f Format) Known() bool { return f <= allContents.Format() }
 
-// AppendRow is Encoder.AppendRow with short element ids.
+// AppendRow is Encoder.AppendRow with short element ids, and without an Account.
 func (f Format) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
-	return Encoder{Format: f}.AppendRow(dst, g, row)
+	return (&Encoder{Format: f}).AppendRow(dst, g, row)
 }
 
 // Encoder encodes rows.
 type Encoder struct {
 	Format Format
 	IDForm fn.IDForm
-	// Reserve, unless it is nil, is called with the memory that the properties of a large entity are about to take. If it returns
-	// false they are left out, and the row must be discarded.
-	Reserve func(bytes int) bool
-	// Grow, unless it is nil, is called with the size that a large row is about to reach. If it returns false, the row fails.
-	Grow func(rowBytes int) bool
+	room   room
+}
+
+// NewEncoder returns an encoder that accounts for its memory and time. Only one goroutine may use it.
+func NewEncoder(format Format, ids fn.IDForm, account Account) Encoder {
+	return Encoder{Format: format, IDForm: ids, room: room{account: account}}
 }
 
 // IDForm returns the form of element ids that a tenant's setting chooses.
@@ -53,9 +54,10 @@ func IDForm(setting tenancy.Cypher) fn.IDForm {
 }
 
 // AppendRow appends one row. Entities are read in g, the version the row was computed on. The error is a
-// [*cypher.LimitError].
-func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
-	from := source{g, e.IDForm, e.Reserve, e.Grow}
+// [*cypher.LimitError], or that of the Account.
+func (e *Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byte, error) {
+	e.room.begin(dst)
+	from := source{g, e.IDForm, &e.room}
 	switch f := e.Format; {
 	case f == JSON:
 		return appendJSONRow(dst, from, row)
@@ -72,14 +74,13 @@ func (e Encoder) AppendRow(dst []byte, g *graph.Graph, row []value.Value) ([]byt
 // source is the version from which a row's nodes and relationships are read.
 type source struct {
 	*graph.Graph
-	ids     fn.IDForm
-	reserve func(bytes int) bool
-	grow    func(rowBytes int) bool
+	ids  fn.IDForm
+	room *room
 }
 
 // NodeProperties is that of the version, within the reservation.
 func (g source) NodeProperties(id value.NodeID) *value.Map {
-	if !g.hasRoomFor(graph.NodeEntity, uint64(id)) {
+	if !g.room.mayDecode(g.Graph, graph.NodeEntity, uint64(id)) {
 		return nil
 	}
 	return g.Graph.NodeProperties(id)
@@ -87,18 +88,10 @@ func (g source) NodeProperties(id value.NodeID) *value.Map {
 
 // RelationshipProperties is that of the version, within the reservation.
 func (g source) RelationshipProperties(id value.RelationshipID) *value.Map {
-	if !g.hasRoomFor(graph.RelationshipEntity, uint64(id)) {
+	if !g.room.mayDecode(g.Graph, graph.RelationshipEntity, uint64(id)) {
 		return nil
 	}
 	return g.Graph.RelationshipProperties(id)
-}
-
-func (g source) hasRoomFor(entity graph.EntityKind, id uint64) bool {
-	if g.reserve == nil {
-		return true
-	}
-	bytes := graph.DecodedBytes(g.Graph, entity, id)
-	return bytes == 0 || g.reserve(bytes)
 }
 
 // appendElementID appends that of a node ('n') or a relationship ('r').

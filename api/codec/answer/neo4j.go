@@ -11,7 +11,7 @@ import (
 type neo4jWriter struct{ writer }
 
 func newNeo4jWriter(dst []byte, g source) neo4jWriter {
-	return neo4jWriter{writer{dst: dst, graph: g, room: newRoom(dst, g)}}
+	return neo4jWriter{writer{dst: dst, graph: g, room: g.room}}
 }
 
 func (w *neo4jWriter) raw(json string) { w.dst = append(w.dst, json...) }

@@ -22,7 +22,7 @@ func TestNeo4jRows_AreBounded(t *testing.T) {
 
 func TestEntities_VisitABoundedNumberOfValues(t *testing.T) {
 	inner := value.List(make([]value.Value, 100))
-	found := entities{graph: source{Graph: graph.Empty()}, left: 1000}
+	found := entities{graph: source{Graph: graph.Empty(), room: new(room)}, left: 1000}
 	if found.add(value.List(slices.Repeat([]value.Value{inner}, 100))) || found.left != -1 {
 		t.Errorf("%d visits are left, want the search to end with the last", found.left)
 	}

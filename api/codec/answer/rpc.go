@@ -15,10 +15,9 @@ var (
 
 // appendRPCRow appends one row as a tagged list.
 func appendRPCRow(dst []byte, g source, row []value.Value) ([]byte, error) {
-	room := newRoom(dst, g)
-	w := tagged.Writer{Bytes: dst, Has: room.has, Entity: func(v value.Value) value.Value { return value.MapOf(fieldsOf(g, v)) }}
+	w := tagged.Writer{Bytes: dst, Has: g.room.has, Entity: func(v value.Value) value.Value { return value.MapOf(fieldsOf(g, v)) }}
 	w.List(row)
-	return room.result(dst, w.Bytes)
+	return g.room.result(dst, w.Bytes)
 }
 
 // fieldsOf returns a node, relationship or path as a map.

@@ -56,9 +56,9 @@ func (r *Run) End() {
 	}
 }
 
-// Encoder returns what encodes the rows of the run.
+// Encoder returns what encodes the rows of the run, and charges them to its running query.
 func (r *Run) Encoder() answer.Encoder {
-	return answer.Encoder{Format: r.Input.Format, IDForm: r.Options.IDForm}
+	return answer.NewEncoder(r.Input.Format, r.Options.IDForm, r.Running)
 }
 
 // Place returns the tenant and the database of the run.

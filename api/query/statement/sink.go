@@ -5,7 +5,6 @@ import (
 	"hash"
 
 	"github.com/hivellm/nexus/api/codec/answer"
-	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -53,10 +52,6 @@ type RowSink struct {
 	from        *graph.Graph // that of the last row
 	// charged is the run that is charged for the version once bytes exceeds bufferedBytes; nil for none.
 	charged *Run
-	// running is charged reserved bytes for the entity that is being encoded. refused is why it could not be.
-	running  *running.Query
-	reserved int64
-	refused  error
 }
 
 // NewRowSink returns a RowSink that encodes the rows of a run and passes them to sink. The calling goroutine must evaluate the run.
@@ -64,27 +59,7 @@ func NewRowSink(sink Sink, run *Run) *RowSink {
 	direct, _ := sink.(DirectSink)
 	run.delivers = true
 	run.Input.Load.Deliver(run.Running)
-	r := &RowSink{sink: sink, format: run.Encoder(), direct: direct, running: run.Running}
-	r.format.Reserve, r.format.Grow = r.reserve, r.grow
-	return r
-}
-
-// reserve replaces the reservation for an entity's properties, and is a checkpoint.
-func (r *RowSink) reserve(bytes int) bool {
-	if r.refused == nil {
-		r.refused = r.running.Adjust(int64(bytes) - r.reserved)
-		r.reserved = int64(bytes)
-	}
-	return r.refused == nil
-}
-
-// grow reserves the buffer of a large row, which is kept for the later rows, and is a checkpoint. While the buffer grows, its old
-// copy is there too.
-func (r *RowSink) grow(rowBytes int) bool {
-	if r.refused == nil {
-		r.refused = r.running.ReserveOutput(2 * int64(rowBytes))
-	}
-	return r.refused == nil
+	return &RowSink{sink: sink, format: run.Encoder(), direct: direct}
 }
 
 // ChargeVersionTo counts the version that is being read as memory of run, once the result is so large that a slow client could
@@ -116,9 +91,6 @@ func (r *RowSink) Row(g *graph.Graph, row []value.Value) error {
 	}
 	start := len(buffer)
 	encoded, err := r.format.AppendRow(buffer, g, row)
-	if r.refused != nil || r.reserved > 0 && !r.reserve(0) {
-		return r.refused
-	}
 	if err != nil {
 		return err
 	}

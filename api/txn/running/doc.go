@@ -104,7 +104,8 @@
 //     for each property or key before it decodes that.
 //   - An entity of more than 8 KiB is charged the size of its decoded properties (graph.DecodedBytes) before a row, an
 //     export or properties() decodes them.
-//   - An encoded row of more than 64 KiB is charged twice the size of its buffer, which grows by doubling, until the query
+//   - All rows, of reads and of writes, are encoded by one answer.Encoder, whose checkpoints follow the items and records that it
+//     reads. An encoded row of more than 64 KiB is charged twice the size of its buffer, which grows by doubling, until the query
 //     ends. This counts for the node's memory, and not for the query's limit.
 //   - The rows that a write returns are charged the size of their buffer, from 64 KiB on. The charge begins before the
 //     write has an effect, and lasts until the query ends.

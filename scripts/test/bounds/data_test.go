@@ -62,6 +62,21 @@ func TestEvents_OfAWideNodeStayWithinBounds(t *testing.T) {
 	r.attack(t, http.MethodPost, "/cypher", fixed("delete", `{"query":"MATCH (n) DETACH DELETE n"}`))
 }
 
+// A short statement can return the same large node many times, whether it reads, writes or commits in batches.
+func TestRows_OfLargeNodesStayWithinBounds(t *testing.T) {
+	r := newEmptyRig(t)
+	r.run("CREATE (:Series {points: [i IN range(1, 1000000) | i % 100]})")
+	r.run("CREATE (h:Wide) SET h = apoc.map.fromPairs([i IN range(0, 30000) | ['p' + i, 1]])")
+	r.run("CREATE (n:Labelled) SET n:$([i IN range(1, 30000) | 'L' + i])")
+	for _, label := range []string{"Series", "Wide", "Labelled"} {
+		read := "MATCH (n:" + label + ") RETURN [i IN range(1, 100000) | n]"
+		for _, query := range size.Long([]string{read}, []string{read, "CREATE (x) WITH x " + read, "CALL () { CREATE () } IN TRANSACTIONS " + read}) {
+			r.attack(t, http.MethodPost, "/cypher", fixed(label, fmt.Sprintf(`{"query":%q}`, query)))
+		}
+		r.attack(t, http.MethodPost, "/db/neo4j/tx/commit", fixed(label, fmt.Sprintf(`{"statements":[{"statement":%q}]}`, read)))
+	}
+}
+
 // The other tests send large requests. Here the requests are small, and the tenant's data is large.
 func TestTools_StayWithinBoundsOnLargeData(t *testing.T) {
 	for _, data := range largeDataSets() {
