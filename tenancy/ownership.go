@@ -62,7 +62,7 @@ type Ownership struct {
 	ArrivedMs int64
 }
 
-// StepKind is a transition of a Ownership. The numbers are stored.
+// StepKind is a transition of an Ownership. The numbers are stored.
 type StepKind uint8
 
 // The steps.

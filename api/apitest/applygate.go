@@ -53,7 +53,7 @@ func (g *ApplyGate) pass() {
 	g.mu.Unlock()
 }
 
-// GatedMachine wraps a state machine so that Raft's calls of Apply wait at a ApplyGate.
+// GatedMachine wraps a state machine so that Raft's calls of Apply wait at an ApplyGate.
 type GatedMachine struct {
 	*fsm.StateMachine
 	Gate *ApplyGate

@@ -12,8 +12,7 @@
 //  4. [Log.Since] returns the entries and bytes since the last snapshot, which trigger the next one.
 //  5. The entries are in the segments of hashicorp/raft-wal. [Open] checks those too before the library sees them.
 //  6. hashicorp/raft-boltdb keeps the term and the vote in raft.db, with a checksum in each value (stable.go).
-//  7. [space] returns the free space on a directory's disk.
-//  8. [Log.Erase] removes the bytes of deleted entries from the files.
+//  7. [Log.Erase] removes the bytes of deleted entries from the files.
 //
 // Invariants: writes are synced before they are acknowledged; the counters never go below zero.
 //

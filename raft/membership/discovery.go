@@ -29,7 +29,7 @@ const (
 	discoverySlow = 5 * time.Second
 )
 
-// DiscoveryConfig holds the settings of an Discovery. The fields are documented in raft.Config.
+// DiscoveryConfig holds the settings of a Discovery. The fields are documented in raft.Config.
 type DiscoveryConfig struct {
 	NodeID, Name, ClusterID, DataDir string
 	ClusterSecret                    []byte

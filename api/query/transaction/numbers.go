@@ -44,7 +44,7 @@ type Numbered struct {
 	Hidden []string
 }
 
-// NumbersConfig holds the parts of the service that a Numbers uses.
+// NumbersConfig holds the parts of the service that Numbers uses.
 type NumbersConfig struct {
 	Node   *raft.Node
 	Leader *leader.Leader
@@ -76,7 +76,7 @@ func NewNumbers(c NumbersConfig) (*Numbers, error) {
 	return d, nil
 }
 
-// request asks for the transaction of Number, or with Number 0 for a number for Numbered.
+// request asks for the transaction of Number, or with Number 0 for a number for Transaction.
 type request struct {
 	KeyID       string
 	AuthVersion uint64

@@ -16,7 +16,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Limits of a write queue and batches. A batch ends when the queue is empty, at maxBatchBytes, at maxBatchJobs, or
+// Limits of a write queue and its batches. A batch ends when the queue is empty, at maxBatchBytes, at maxBatchJobs, or
 // after executing for twice as long as the previous batch took to commit, clamped to minBatchTime and maxBatchTime
 // (R7). The time limit follows the commit latency because a job that misses a batch waits for a whole commit.
 const (

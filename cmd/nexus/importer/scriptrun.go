@@ -19,7 +19,7 @@ import (
 
 // ScriptImport is one run of scripts. Set the exported fields, then call Run once.
 type ScriptImport struct {
-	// Session runs the statements. Its ScriptFiles is the scope in which the user has named the scripts.
+	// Session runs the statements. Its Files is the scope in which the user has named the scripts.
 	Session *shell.Session
 	Journal *ScriptJournal
 	Scripts ScriptFiles

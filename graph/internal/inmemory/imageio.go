@@ -13,7 +13,7 @@ type ImageWriter interface {
 	Failed() bool
 }
 
-// ImageReader reads exactly what a ImageWriter wrote. After an error it returns zeros and fills nothing, and the result is dropped.
+// ImageReader reads exactly what an ImageWriter wrote. After an error it returns zeros and fills nothing, and the result is dropped.
 type ImageReader interface {
 	Number() uint64
 	// Size is Number for a length.

@@ -54,7 +54,7 @@ type CopyProgress func(done, all uint64)
 
 // CopyReport describes a migration.
 type CopyReport struct {
-	// Source and CopyTarget are what both hold.
+	// Source and Target are what both hold.
 	Source graph.Meta
 	Target CopyState
 	// Pieces counts the pieces that were sent, Skipped those that the target already had.
@@ -145,7 +145,7 @@ func send(ctx context.Context, target CopyTarget, piece *restores.ImportPiece) (
 	return state, err
 }
 
-// CopyRetry repeats a call while it fails with an [*Unknown], for a bounded number of attempts.
+// CopyRetry repeats a call while it fails with an [*UnknownOutcome], for a bounded number of attempts.
 func CopyRetry(ctx context.Context, call func() error) error {
 	for attempt := 1; ; attempt++ {
 		err := call()
