@@ -20,6 +20,9 @@ const (
 	smallMessage = 64 << 10
 	// messageCopies is how often a larger one counts: its buffer is copied as it grows, and again to decode or relay it.
 	messageCopies = 2
+	// Reading a message pauses for tinyChunksPause after each tinyChunksPerPause chunks of less than tinyChunkBytes, empty ones too.
+	// Framing takes no time slices, so a client that sent little else could otherwise use all processors.
+	tinyChunkBytes, tinyChunksPerPause, tinyChunksPause = 64, 1024, 100 * time.Millisecond
 )
 
 // message is a request as it arrived.
@@ -49,6 +52,7 @@ var errTooLong = errors.New("the message is too large")
 
 // read reads one message from the connection.
 func (in *inbox) read() message {
+	in.tinyChunks = 0
 	size, err := in.chunk()
 	for err == nil && size == 0 { // a sign of life
 		size, err = in.chunk()
@@ -177,6 +181,11 @@ func (in *inbox) chunk() (int, error) {
 		return 0, err
 	}
 	size := int(binary.BigEndian.Uint16(head))
+	if size < tinyChunkBytes {
+		if in.tinyChunks++; in.tinyChunks%tinyChunksPerPause == 0 {
+			time.Sleep(tinyChunksPause)
+		}
+	}
 	_, err = in.reader.Discard(2)
 	return size, err
 }

@@ -26,6 +26,8 @@ type inbox struct {
 	client *socket.Conn
 	conn   net.Conn // client, within TLS and WebSocket
 	reader *bufio.Reader
+	// tinyChunks counts those of the message that is being read. It belongs to the goroutine that uses reader.
+	tinyChunks int
 	// interrupt is called when a RESET arrives or the connection is lost while the session is busy.
 	interrupt func(lost bool)
 	// endWait ends the session's wait for a token; nil outside of one.

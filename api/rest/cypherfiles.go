@@ -3,7 +3,6 @@ package rest
 import (
 	"io"
 	"mime"
-	"mime/multipart"
 	"net/http"
 	"strings"
 
@@ -36,8 +35,11 @@ func (c *call) queryForm(boundary string, limit admission.SizeLimit) (body.Cyphe
 	if c.request.Header.Get(echo.HeaderContentEncoding) != "" {
 		return body.Cypher{}, nil, body.ErrEncoding
 	}
-	form := multipart.NewReader(&upload{call: c}, boundary)
-	first, err := form.NextPart()
+	form := newStreamedForm(&upload{call: c}, boundary)
+	first, err := form.next()
+	if apierror.CodeOf(err) != "" {
+		return body.Cypher{}, nil, err
+	}
 	if err != nil || first.FormName() != requestPart {
 		return body.Cypher{}, nil, apierror.New(apierror.BadRequest, "The first part of the form must have the name %q, and hold the query in JSON", requestPart)
 	}
@@ -61,7 +63,7 @@ func (c *call) queryForm(boundary string, limit admission.SizeLimit) (body.Cyphe
 	}
 	input, err := body.ParseCypher(text, c.load.Pace)
 	return input, func() (string, io.Reader, error) {
-		part, err := form.NextPart()
+		part, err := form.next()
 		if err != nil {
 			return "", nil, formError(err)
 		}
@@ -73,24 +75,4 @@ func (c *call) queryForm(boundary string, limit admission.SizeLimit) (body.Cyphe
 		}
 		return name, formPart{part}, nil
 	}, err
-}
-
-// formPart reads a part of a form.
-type formPart struct{ in io.Reader }
-
-// Read implements io.Reader.
-func (p formPart) Read(into []byte) (n int, err error) {
-	for n < len(into) && err == nil { // a part gives at most 4 KiB at a time
-		var more int
-		more, err = p.in.Read(into[n:])
-		n += more
-	}
-	return n, formError(err)
-}
-
-func formError(err error) error {
-	if err == nil || err == io.EOF || apierror.CodeOf(err) != "" {
-		return err
-	}
-	return apierror.New(apierror.BadRequest, "The form is malformed or truncated")
 }

@@ -38,10 +38,30 @@ func (s *Server) linger(c echo.Context, write func() error) error {
 		trackedConnOf(r.Context()).Answered()
 	}
 	if err == nil {
-		_, err = io.Copy(io.Discard, io.LimitReader(r.Body, max(smallBody, lingerBodies*s.bodyLimit(c).Bytes)))
+		_, err = io.Copy(io.Discard, io.LimitReader(&discardedBody{in: r.Body}, max(smallBody, lingerBodies*s.bodyLimit(c).Bytes)))
 	}
 	if err != nil && !closes && r.ProtoMajor == 1 {
 		panic(http.ErrAbortHandler) // the rest of the body must not be taken for a request
 	}
 	return err
+}
+
+// A discarded body pauses for discardPause after each shortDiscards reads of less than shortDiscardBytes. Such a read may have decoded
+// hundreds of tiny chunks, which nobody is billed for. A slow client loses nothing, since its bytes gather meanwhile.
+const shortDiscardBytes, shortDiscards, discardPause = 3 << 10, 16, 100 * time.Millisecond
+
+type discardedBody struct {
+	in         io.Reader
+	shortReads int
+}
+
+// Read implements io.Reader.
+func (d *discardedBody) Read(into []byte) (int, error) {
+	n, err := d.in.Read(into)
+	if n < shortDiscardBytes && err == nil {
+		if d.shortReads++; d.shortReads%shortDiscards == 0 {
+			time.Sleep(discardPause)
+		}
+	}
+	return n, err
 }

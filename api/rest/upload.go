@@ -2,6 +2,7 @@ package rest
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"mime"
@@ -54,6 +55,8 @@ func (u *upload) Read(p []byte) (int, error) {
 	switch c.uploaded += uint64(n); {
 	case c.uploaded > maxUploadBytes:
 		return 0, apierror.New(apierror.PayloadTooLarge, "A body has at most %d GiB", maxUploadBytes>>30)
+	case err == nil && c.request.ContentLength < 0:
+		return n, cmp.Or(c.load.ArrivedInChunks(n), c.load.Arrived(n))
 	case err == nil:
 		return n, c.load.Arrived(n)
 	case errors.Is(err, running.ErrMemory):
@@ -103,7 +106,7 @@ func (c *call) files(limit int64, options source.Given) ([]source.File, error) {
 		if !whole {
 			return nil, apierror.New(apierror.PayloadTooLarge, "A form has at most %d bytes: send one file as the body, or use nexus import", limit)
 		}
-		return c.formFiles(multipart.NewReader(bytes.NewReader(head), parameters["boundary"]))
+		return c.formFiles(multipart.NewReader(paced{bytes.NewReader(head), c.load}, parameters["boundary"]))
 	}
 	for _, format := range export.Formats {
 		if format.MediaType == media && options["format"] == nil {

@@ -181,6 +181,8 @@ func (*budget) Enlarge(buffer []byte, more int) ([]byte, error) {
 	return slices.Grow(buffer, more), nil
 }
 
+func (*budget) ArrivedInChunks(int) error { return nil }
+
 func (b *budget) Arrived(bytes int) error {
 	b.arrived += bytes
 	return nil

@@ -48,6 +48,8 @@ type Load interface {
 	Enlarge(buffer []byte, more int) ([]byte, error)
 	// Arrived is called for each piece of a large body, and returns when the next one may be read.
 	Arrived(bytes int) error
+	// ArrivedInChunks is called for each piece of a body of unknown length, and also returns when the next one may be read.
+	ArrivedInChunks(bytes int) error
 }
 
 var buffers = sync.Pool{New: func() any { return new([]byte) }}
@@ -104,6 +106,11 @@ func readInto(buffer []byte, r *http.Request, maxBytes int64, load Load) ([]byte
 		}
 		if err != nil {
 			return buffer, &BrokenError{err}
+		}
+		if r.ContentLength < 0 {
+			if err := load.ArrivedInChunks(n); err != nil {
+				return buffer, err
+			}
 		}
 		if len(buffer) > keptBytes {
 			if err := load.Arrived(n); err != nil {

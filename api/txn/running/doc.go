@@ -25,7 +25,7 @@
 //
 // A tenant may have 256 queries in progress on a node, and 256 more waiting. Further queries get OVERLOADED. A node has
 // 1,536 slots, and gives a free one to the tenant that has the fewest. A tenant's request bodies of more than 1 MiB are
-// read at 64 MiB a second.
+// read at 64 MiB a second. A body or a message of Bolt that consists of tiny chunks is read much more slowly.
 //
 // The memory of all queries follows from memory.budget. When it runs out, queries of the tenants that hold more than an
 // equal share end with OVERLOADED. That memory is what the evaluator estimates at its checkpoints, plus large bodies,

@@ -66,6 +66,8 @@ type Load struct {
 	// evict is set while the request can give its memory back, and evicted once it was told to. The table guards both.
 	evict   *func() // a pointer, so that a Load is comparable
 	evicted bool
+	// shortReads is counted by ArrivedInChunks.
+	shortReads int
 }
 
 // Load returns the resource account for one request or job. Its methods stop waiting when ctx ends. The caller must call Release.
@@ -185,6 +187,31 @@ func (l *Load) Arrived(bytes int) error {
 	case <-l.context.Done():
 		return context.Cause(l.context)
 	}
+}
+
+// A read of a chunked body decodes up to 4 KiB of chunks. If that gives less than shortReadBytes, the client is slow, or most of the
+// work went into framing. After freeShortReads, each such read counts as shortReadCost bytes of the tenant's transfer rate. That slows
+// only the client that sends tiny chunks as fast as it can.
+const shortReadBytes, freeShortReads, shortReadCost = 3 << 10, 64, 64 << 10
+
+// ArrivedInChunks is called after each read of a chunked body. It sleeps like Arrived if the body is mostly framing, and then also
+// returns the reason to stop.
+func (l *Load) ArrivedInChunks(bytes int) error {
+	if l == nil || bytes >= shortReadBytes {
+		return nil
+	}
+	if l.shortReads++; l.shortReads <= freeShortReads {
+		return nil
+	}
+	if l.tenant == nil { // the table keeps the rate only of a tenant that has memory
+		if err := l.Grow(smallRequest + 1); err != nil {
+			return err
+		}
+	}
+	if err := l.RunUninterrupted(func() {}); err != nil {
+		return err
+	}
+	return l.Arrived(shortReadCost)
 }
 
 // Release releases the time slice and all memory charged to the request.
