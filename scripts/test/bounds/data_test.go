@@ -65,7 +65,7 @@ func TestEvents_OfAWideNodeStayWithinBounds(t *testing.T) {
 // A short statement can return the same large node many times, whether it reads, writes or commits in batches.
 func TestRows_OfLargeNodesStayWithinBounds(t *testing.T) {
 	r := newEmptyRig(t)
-	r.run("CREATE (:Series {points: [i IN range(1, 1000000) | i % 100]})")
+	r.run(fmt.Sprintf("CREATE (:Series {points: [i IN range(1, %d) | i %% 100]})", size.Long(100_000, 1_000_000)))
 	r.run("CREATE (h:Wide) SET h = apoc.map.fromPairs([i IN range(0, 30000) | ['p' + i, 1]])")
 	r.run("CREATE (n:Labelled) SET n:$([i IN range(1, 30000) | 'L' + i])")
 	for _, label := range []string{"Series", "Wide", "Labelled"} {
