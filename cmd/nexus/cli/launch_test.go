@@ -6,10 +6,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"go.uber.org/goleak"
 )
 
 func start(t *testing.T, script string) (*nodeProcess, string) {
 	t.Helper()
+	earlier := goleak.IgnoreCurrent()
+	t.Cleanup(func() { goleak.VerifyNone(t, earlier) })
 	log := filepath.Join(t.TempDir(), "log")
 	p, err := startNodeProcess(nodeProcessSpec{Name: "p", Executable: "/bin/sh", Arguments: []string{"-c", script}, LogFile: log})
 	if err != nil {

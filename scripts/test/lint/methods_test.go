@@ -10,10 +10,21 @@ import (
 )
 
 // maxMethods is how many methods a type may declare.
-const maxMethods = 80
+const maxMethods = 60
 
-// largeTypes has the limits of the parser, binder, planner and compiler, which have a method for each form of the language. Never raise one.
+// largeTypes has the limits of the types that exceed maxMethods. Lower a limit when its type is divided; never raise one. Only the
+// parser, binder, planner and compiler, which have a method for each form of the language, may exceed 80.
 var largeTypes = map[string]int{
+	"api.Service":                70,
+	"api/admission/meter.Meter":  70,
+	"api/transfer/source.table":  75,
+	"fsm.StateMachine":           80,
+	"graph.Draft":                80,
+	"graph.Graph":                75,
+	"graph.mutation":             80,
+	"graph/cypher/ast.printer":   75,
+	"graph/cypher/exec.run":      80,
+	"mcp/memory.view":            80,
 	"graph/cypher/bind.binder":   120,
 	"graph/cypher/exec.compiler": 160,
 	"graph/cypher/parse.parser":  230,
