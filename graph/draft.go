@@ -2,6 +2,7 @@ package graph
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -26,6 +27,8 @@ type DraftLimits struct {
 	// BoundIndexWork limits the index entries that the operations change to a multiple of MaxBytes, so that they are quick
 	// to apply as one command.
 	BoundIndexWork bool
+	// MaxApplyTime bounds ApplyTime; 0 means no limit.
+	MaxApplyTime time.Duration
 }
 
 // Draft is a private version on top of a base, with the operations that lead to it. Only one goroutine may use it, but
@@ -86,6 +89,7 @@ func NewDraft(base *Graph, stamp VersionID, limits DraftLimits) *Draft {
 	g.meta.Stamp = stamp
 	d := &Draft{m: newMutation(&g), base: base.meta.Stamp, limits: limits, origin: base, begun: base}
 	d.m.decides, d.m.suspects.complete = true, base.namesUsed
+	d.m.watch = startStopwatch()
 	r := &d.buffers
 	d.table.strings = r.strings[:0]
 	for kind := range d.table.ids {
@@ -105,8 +109,8 @@ func (d *Draft) View() *Graph {
 	return d.Graph()
 }
 
-// OnLongWork sets a function that the draft calls regularly while it visits many entities, for example to create an
-// index, or updates a search index. It can yield the processor to others, and its error ends the work. It returns the function that was set before.
+// OnLongWork sets a function that the draft calls regularly while it applies operations, or visits many entities to create an
+// index. It can yield the processor to others, and its error ends the work. It returns the function that was set before.
 func (d *Draft) OnLongWork(pause func() error) (before func() error) {
 	before = d.m.pause
 	d.m.pause = pause
@@ -253,8 +257,14 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		}
 		ops, strings = 0, 0
 	}
-	switch err = d.checkIndexCost(); {
+	began, err := d.m.beginStep()
+	if err == nil {
+		err = d.checkIndexCost()
+	}
+	switch {
 	case err != nil:
+	case exceeds(d.ApplyTime(), d.limits.MaxApplyTime):
+		err = &LimitError{Limit: LimitApplyTime, Max: uint64(d.limits.MaxApplyTime.Milliseconds()), Found: uint64(d.ApplyTime().Milliseconds())}
 	case d.count >= d.limits.MaxOperations:
 		err = &LimitError{Limit: "operations", Max: uint64(d.limits.MaxOperations), Found: uint64(d.count) + 1}
 	case d.Bytes() > d.limits.MaxBytes:
@@ -266,6 +276,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		d.m.search.base = d.origin
 		d.m.search.interrupted = nil
 		changed, err = d.m.apply(&d.table, o)
+		d.m.endStep(began)
 	}
 	if err != nil || changed == 0 {
 		d.ops = d.ops[:ops]

@@ -1,10 +1,15 @@
 package graph
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Frozen is the immutable result of a draft: its changes, and the version that they have led to.
 type Frozen struct {
 	Changes Changes
+	// ApplyTime is how long the operations have taken.
+	ApplyTime time.Duration
 
 	base     *Graph
 	version  *Graph // nil if a replay of the changes on base may give another one
@@ -25,6 +30,7 @@ func (d *Draft) Freeze() *Frozen {
 	m := d.m
 	f := &Frozen{Changes: d.Changes(), base: d.origin, suspects: m.suspects, cost: m.cost, bytes: d.Bytes(), guarded: d.rebases && m.g.reads == nil}
 	f.suspects.list, f.cost.reserver = slices.Clone(f.suspects.list), nil
+	f.ApplyTime = d.ApplyTime()
 	f.guards, f.due = d.guards, d.guards.countDue(d)
 	version := *d.Graph()
 	if d.mixed || len(m.incomplete.nodes)+len(m.incomplete.relationships) > 0 || version.meta.SchemaVersion != d.origin.meta.SchemaVersion {
@@ -70,6 +76,7 @@ func (d *Draft) Continue(f *Frozen) error {
 	m.touched.relationships.reset(g.meta.NextRelationship)
 	m.suspects = suspects{f.suspects.complete, slices.Clip(f.suspects.list)}
 	m.cost.added, m.cost.changed = f.cost.added, f.cost.changed
+	m.watch.elapsed = f.ApplyTime
 	for _, s := range f.Changes.Strings {
 		d.table.ref(s)
 	}
@@ -82,6 +89,9 @@ func (d *Draft) canAdopt(f *Frozen) bool {
 		return false
 	}
 	operations, bytes := d.limits.MaxOperations, min(d.limits.MaxBytes, d.limits.MaxOperationBytes)
+	if exceeds(f.ApplyTime, d.limits.MaxApplyTime) || d.parts != nil && exceeds(f.ApplyTime, d.parts.limits.MaxApplyTime) {
+		return false
+	}
 	if d.parts != nil {
 		operations, bytes = min(operations, d.parts.limits.MaxOperations), min(bytes, d.parts.limits.MaxBytes)
 	}

@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
-	"github.com/hivellm/nexus/graph/value"
 )
 
 // indexEntryBytes is the storage size of an index entry in addition to its encoded values (docs/specs/records.md).
@@ -67,14 +66,17 @@ func (g Schema) IndexSubset(x *Index) (subset *Index, add func(id uint64) (bytes
 // appendEntry appends the values of an entity's properties to dst. It returns false if one of them is missing. size is
 // the storage size of the entry.
 func (x *Index) appendEntry(dst []byte, properties fields) (key []byte, size uint64, ok bool) {
+	if len(x.keys) > 1 && x.entryBytes(properties) == 0 { // before a long value is encoded in vain
+		return dst, 0, false
+	}
 	size = indexEntryBytes
 	for _, k := range x.keys {
 		raw := properties.find(k)
-		if !x.holds(raw) {
+		if !x.holds(properties, k, raw) {
 			return dst, 0, false
 		}
 		size += uint64(len(raw))
-		dst = value.AppendOrdered(dst, decodeProperty(raw))
+		dst = properties.appendOrdered(dst, k, raw)
 	}
 	return dst, size, true
 }
@@ -87,7 +89,7 @@ func (x *Index) entryBytes(properties fields) uint64 {
 	size := uint64(indexEntryBytes)
 	for _, k := range x.keys {
 		raw := properties.find(k)
-		if !x.holds(raw) {
+		if !x.holds(properties, k, raw) {
 			return 0
 		}
 		size += uint64(len(raw))

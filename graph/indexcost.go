@@ -1,7 +1,7 @@
 package graph
 
-// One operation can change an entry in thousands of indexes, so its size says little about the memory and time that it
-// takes. A draft estimates the entries before it builds them, and checks the estimate against its limits.
+// One operation can change an entry in thousands of indexes, so its size says little about the memory that it takes. A draft
+// estimates the entries before it builds them, and checks the estimate against its limits. Its time is measured instead (applytime.go).
 
 const (
 	// entryOverheadBytes is the memory of an index entry in addition to its storage size.
@@ -10,13 +10,11 @@ const (
 	textFactor = 6
 	// reserveFromBytes is the size from which the entries of one entity are announced to the draft's Reserver.
 	reserveFromBytes = 1 << 20
-	// indexWorkFactor is how many times the byte limit of a part its operations may change in index entries. This bounds the
-	// time that applying it takes.
+	// indexWorkFactor is how many times the byte limit of a part its operations may change in index entries and
+	// long records.
 	indexWorkFactor = 8
-	// wideRecordBytes is the size from which a scan of a record takes longer than the rest of an operation.
-	wideRecordBytes = 4 << 10
-	// searchBytes is the size of the index entries that take about as long as one search for a name.
-	searchBytes = 8
+	// longRecordBytes is the size from which storing a record again takes longer than the rest of an operation.
+	longRecordBytes = 4 << 10
 )
 
 // MaxEntityIndexBytes bounds the memory of the index entries that one operation adds.
@@ -34,7 +32,7 @@ type Reserver interface {
 type indexCost struct {
 	reserver Reserver
 	added    uint64
-	// changed counts entries that were added or removed, and the scans of wide records, since the draft or its current part began.
+	// changed counts entries that were added or removed, and long records that were rewritten, since the draft or its current part began.
 	changed uint64
 	// entries is the number of times that an entity has changed in an index.
 	entries uint64
@@ -42,17 +40,10 @@ type indexCost struct {
 	largestBuilt uint64
 }
 
-// scanned counts the work of scanning a record some times, in bytes of entries that take about as long.
-func (c *indexCost) scanned(record []byte, times int) {
-	if len(record) >= wideRecordBytes {
-		c.changed += uint64(times * len(record) / 2)
-	}
-}
-
-// searched counts the work of looking for the names of one index, if it has many, in the same unit as scanned.
-func (c *indexCost) searched(names int) {
-	if names >= scansBeforeTable {
-		c.changed += uint64(names * searchBytes)
+// rewrite counts a record that an operation replaces, in bytes of entries that take about as long.
+func (c *indexCost) rewrite(record []byte) {
+	if len(record) >= longRecordBytes {
+		c.changed += uint64(len(record) / 2)
 	}
 }
 
@@ -78,10 +69,6 @@ func (m *mutation) reserveEntries(indexes []int, had, has fields, covers func(x 
 	for _, i := range indexes {
 		x := m.g.schema.at(i)
 		was, is := covers(x)
-		if was != is || is && !m.leavesAlone(x) {
-			m.cost.scanned(had.properties, len(x.keys))
-			m.cost.searched(len(x.keys) + len(x.names))
-		}
 		if was != is || is && !m.leavesAlone(x) && !sameProperties(x.keys, had, has) {
 			added, removed = added+x.entryMemory(has, is), removed+x.entryMemory(had, was)
 			m.cost.entries++
@@ -101,7 +88,8 @@ func (m *mutation) reserveEntries(indexes []int, had, has fields, covers func(x 
 }
 
 func (m *mutation) reserveNodeEntries(had, has fields) error {
-	if m.cost.scanned(had.record, 1); !m.decides || m.g.schema.len() == 0 {
+	m.cost.rewrite(had.record)
+	if !m.decides || m.g.schema.len() == 0 {
 		return nil
 	}
 	return m.reserveEntries(m.g.schema.onNode(had.record, has.record), had, has, func(x *Index) (was, is bool) { return x.coversNode(had), x.coversNode(has) })

@@ -8,15 +8,18 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// holds reports whether an encoded property, nil if absent, belongs in the index.
-func (x *Index) holds(raw []byte) bool {
+// The types of the values in text and point indexes.
+var stringType, pointType = typeOf(value.String("")), typeOf(value.PointOf(value.Point{}))
+
+// holds reports whether a property belongs in the index. raw is its encoding, nil if the entity lacks it.
+func (x *Index) holds(properties fields, key PropertyKey, raw []byte) bool {
 	switch {
 	case raw == nil:
 		return false
 	case x.definition.Kind == TextIndex:
-		return decodeProperty(raw).Kind() == value.KindString
+		return properties.typesOf(key, raw) == stringType
 	case x.definition.Kind == PointIndex:
-		return decodeProperty(raw).Kind() == value.KindPoint
+		return properties.typesOf(key, raw) == pointType
 	}
 	return true
 }

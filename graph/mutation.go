@@ -20,10 +20,11 @@ type mutation struct {
 	log        *touchedLog  // everything touched, for Output; nil in drafts
 	decides    bool         // a draft, which decides about constraints; for the log they are already decided
 	copies     bool         // a draft that repeats what another database has accepted
-	pause      func() error // called regularly while many entities are visited; may be nil
+	pause      func() error // called regularly during long work; may be nil
 	progress   *progress    // counts the entities visited for an index; may be nil
 	incomplete incomplete   // entities that may lack a required property
 	cost       indexCost    // of a draft
+	watch      stopwatch    // of a draft
 	replay     replayWork   // of a journal
 	search     searchPace
 	locking    locking    // of a draft

@@ -102,10 +102,10 @@ func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 		m.lockNode(had, has)
 	}
 	if m.cold == nil {
-		if err := m.checkNode(id, had, has); err != nil {
+		if err := m.reserveNodeEntries(had, has); err != nil {
 			return err
 		}
-		if err := m.reserveNodeEntries(had, has); err != nil {
+		if err := m.checkNode(id, had, has); err != nil {
 			return err
 		}
 	}

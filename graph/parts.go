@@ -1,17 +1,26 @@
 package graph
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Part is a part of what a draft wrote: the changes from one version to the next.
 type Part struct {
 	Changes Changes
 	// On is the version for which the changes were made, Built the resulting one.
 	On, Built *Graph
+	// ApplyTime is how long the operations have taken.
+	ApplyTime time.Duration
 }
 
 // PartLimits bounds the number of operations in a part and their size. The index entries that they change are
 // bounded by a multiple of that size. A single operation may be as large as DraftLimits allows.
-type PartLimits struct{ MaxOperations, MaxBytes int }
+type PartLimits struct {
+	MaxOperations, MaxBytes int
+	// MaxApplyTime ends a part whose operations have taken longer; 0 means no limit.
+	MaxApplyTime time.Duration
+}
 
 // parts is the state of a draft that hands out its changes in parts.
 type parts struct {
@@ -32,7 +41,9 @@ func (d *Draft) HandOut(first PartLimits, stamp func() VersionID, take func(Part
 }
 
 // LastPart returns the changes that were not handed out yet.
-func (d *Draft) LastPart() Part { return Part{Changes: d.Changes(), On: d.parts.on, Built: d.Graph()} }
+func (d *Draft) LastPart() Part {
+	return Part{Changes: d.Changes(), On: d.parts.on, Built: d.Graph(), ApplyTime: d.ApplyTime()}
+}
 
 // HandOutFailed reports whether an operation failed because a part could not be handed out, and not for a fault of its own.
 func (d *Draft) HandOutFailed() bool { return d.parts != nil && d.parts.failed }
@@ -43,7 +54,8 @@ func (d *Draft) partFull() bool {
 		return false
 	}
 	limits := d.parts.limits
-	return d.count >= limits.MaxOperations || d.Bytes() > limits.MaxBytes || d.m.cost.changed/indexWorkFactor > uint64(limits.MaxBytes)
+	return d.count >= limits.MaxOperations || d.Bytes() > limits.MaxBytes || d.m.cost.changed/indexWorkFactor > uint64(limits.MaxBytes) ||
+		exceeds(d.ApplyTime(), limits.MaxApplyTime)
 }
 
 // nextPart hands out all operations but the current one, whose bytes begin at from and whose own strings begin at
@@ -61,6 +73,7 @@ func (d *Draft) nextPart(o *op, from, strings int) error {
 	d.parts.on, d.parts.taken, d.parts.limits = p.Built, d.parts.taken+d.count, next
 	d.base, d.m.g.meta.Stamp, d.frozen = p.Changes.Stamp, d.parts.stamp(), nil
 	d.ops, d.count, d.m.cost.changed = d.ops[:0], 0, 0
+	d.m.watch.elapsed = 0
 	d.table.truncate(0)
 	for i, ref := range o.names {
 		o.names[i] = d.table.ref(named[ref])

@@ -100,18 +100,27 @@ func (t PropertyType) fits(kind ConstraintKind) bool {
 	return (t != 0) == (kind == Typed) && t&^vectorTypes>>(2*listTypes) == 0 && (!t.HasVector() || parseVectorType(t.vectorName()) != 0)
 }
 
-func (t PropertyType) has(v value.Value) bool {
+// allows reports whether a value is of this type, given the result of typesOf for that value.
+func (t PropertyType) allows(types PropertyType) bool {
+	if types.HasVector() {
+		return t&vectorTypes == types
+	}
+	return t&types != 0
+}
+
+// typesOf returns the union of the types that a value has. An empty list has all list types, and a mixed list has none.
+func typesOf(v value.Value) PropertyType {
 	if v.Kind() == value.KindVector {
-		return t&vectorTypes == vectorType(v.Vector().Type(), v.Vector().Len())
+		return vectorType(v.Vector().Type(), v.Vector().Len())
 	}
 	if v.Kind() != value.KindList {
-		return t&typeOf(v) != 0
+		return typeOf(v)
 	}
-	t = t &^ vectorTypes >> listTypes
+	items := PropertyType(1<<listTypes - 1)
 	for _, item := range v.List() {
-		t &= typeOf(item)
+		items &= typeOf(item)
 	}
-	return t != 0
+	return items << listTypes
 }
 
 func typeOf(v value.Value) PropertyType {

@@ -35,7 +35,8 @@ func (m *mutation) applyProperties(t *stringTable, o *op, entity EntityKind) (in
 	if m.written = writes; entity == NodeEntity {
 		err = m.writeNode(NodeID(o.id), old, merged.record)
 	} else {
-		if m.cost.scanned(had, 1); len(has) == 1 { // the empty map
+		m.cost.rewrite(had)
+		if len(has) == 1 { // the empty map
 			has = nil
 		}
 		err = m.writeRelationship(RelationshipID(o.id), link, had, has, true, true)

@@ -51,15 +51,15 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 		if err := m.checkRecordSize(len(m.record)); err != nil {
 			return err
 		}
-		if m.cold == nil {
-			if err := m.checkRelationship(id, r.Type, after); err != nil {
-				return err
-			}
-		}
 	}
 	if indexes := m.g.schema.onRelationship(r.Type, had, has); indexes != nil {
 		err := m.reserveEntries(indexes, before, after, func(*Index) (was, is bool) { return existed, exists })
 		if err != nil {
+			return err
+		}
+	}
+	if exists && m.cold == nil {
+		if err := m.checkRelationship(id, r.Type, after); err != nil {
 			return err
 		}
 	}

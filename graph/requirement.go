@@ -54,7 +54,7 @@ func (g schemaChecker) requirementOf(c *ConstraintDefinition) (requirement, bool
 func (d *requirement) firstMissing(properties fields) int {
 	for i, k := range d.keys {
 		raw := properties.find(k)
-		if d.allowed == 0 && raw == nil || d.allowed != 0 && raw != nil && !d.allowed.has(decodeProperty(raw)) {
+		if d.allowed == 0 && raw == nil || d.allowed != 0 && raw != nil && !d.allowed.allows(properties.typesOf(k, raw)) {
 			return i
 		}
 	}
@@ -93,14 +93,16 @@ func (m *mutation) noteIncompleteRelationship(id RelationshipID, t Type, propert
 // checkRequirements checks every entity in incomplete. A *MissingPropertyError names the first one that still lacks a
 // property.
 func (m *mutation) checkRequirements() error {
-	for _, id := range unique(m.incomplete.nodes) {
-		if err := m.checkRequirementsOf(NodeEntity, id); err != nil {
-			return err
-		}
-	}
-	for _, id := range unique(m.incomplete.relationships) {
-		if err := m.checkRequirementsOf(RelationshipEntity, id); err != nil {
-			return err
+	for entity, ids := range [...][]uint64{NodeEntity: m.incomplete.nodes, RelationshipEntity: m.incomplete.relationships} {
+		for _, id := range unique(ids) {
+			began, err := m.beginStep()
+			if err == nil {
+				err = m.checkRequirementsOf(EntityKind(entity), id)
+				m.endStep(began)
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 	m.incomplete = incomplete{m.incomplete.nodes[:0], m.incomplete.relationships[:0]}

@@ -2,6 +2,7 @@ package tx
 
 import (
 	"errors"
+	"time"
 
 	"github.com/hivellm/nexus/api/txn/running"
 	"github.com/hivellm/nexus/api/txn/writequeue"
@@ -11,6 +12,9 @@ import (
 
 // Up to these operations and bytes, a commit without events takes less time than scheduling it would.
 const smallCommit, smallCommitBytes = 64, 4 << 10
+
+// smallCommitTime is the same bound for the time that the changes take to apply.
+const smallCommitTime = 5 * time.Millisecond
 
 // Commit freezes the transaction and returns the job for its write queue, which gets the unused ids. The job may still run when
 // nobody waits for it any more. arrivedMs is when the request arrived, in Unix milliseconds; if a commit is sent again, the
@@ -30,7 +34,8 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*writequeue.J
 		Draft: c.draft, Request: transaction.id.Request(), Idempotency: transaction.id.IdempotencyKey(transaction.arrivedMs), Unused: transaction.draft.TakeUnused(),
 		IDForms: transaction.idForms,
 	}
-	large := c.written.Changes.Count > smallCommit || len(c.written.Changes.Ops) > smallCommitBytes || c.written.IndexWorkBytes() > smallCommitBytes
+	large := c.written.Changes.Count > smallCommit || len(c.written.Changes.Ops) > smallCommitBytes || c.written.IndexWorkBytes() > smallCommitBytes ||
+		c.written.ApplyTime > smallCommitTime
 	if large || c.base.Meta().Capture.Mode != graph.CaptureOff {
 		job.Owner = running.Owner{Tenant: transaction.Place().Tenant, Job: "commit", Database: transaction.Database()}
 	}

@@ -119,7 +119,9 @@ func (q *writeQueue) draft(t *ticket, on *graph.Graph, first bool) (*graph.Draft
 	stamp := q.nextStamp(on.Stamp())
 	limits := graph.DraftLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes}
 	if !first {
-		limits.BoundIndexWork = true // a job that hits this bound is executed again as the first job of a batch
+		// A job that hits one of these bounds is executed again as the first job of a batch.
+		limits.BoundIndexWork = true
+		limits.MaxApplyTime = maxApplyTime
 		limits.MaxIndexBytes = graph.MaxEntityIndexBytes
 		return graph.NewDraft(on, stamp, limits), nil
 	}
@@ -279,7 +281,10 @@ func (q *writeQueue) stage(m *member, base *graph.Graph, draft *graph.Draft) (*m
 	built := draft.Graph()
 	m.ticket.work.rest()
 	changes := draft.Changes()
-	err := q.checkCapacity(base, graph.Part{Changes: changes, On: base, Built: built})
+	err := q.awaitFollowers(m.ticket, draft.ApplyTime())
+	if err == nil {
+		err = q.checkCapacity(base, graph.Part{Changes: changes, On: base, Built: built})
+	}
 	if err == nil {
 		err = m.ticket.work.pace()
 	}

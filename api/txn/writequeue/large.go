@@ -17,8 +17,8 @@ import (
 // before its last part is proposed therefore has no effect.
 
 // firstPart limits the first part to the size of a full command, minus room for the command's other fields. A write
-// that fits into one command is therefore never split.
-var firstPart = graph.PartLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes - 256<<10}
+// that fits into one command is therefore split only if it takes long to apply.
+var firstPart = graph.PartLimits{MaxOperations: MaxOperations, MaxBytes: MaxCommandBytes - 256<<10, MaxApplyTime: maxApplyTime}
 
 // pace controls the rate at which a large write proposes its parts after the first.
 type pace struct {
@@ -32,8 +32,8 @@ type pace struct {
 // and pauses for four fifths of the time. That keeps the 99th percentile latency of other tenants' single writes below
 // twice its normal value.
 var (
-	exclusivePace = pace{part: graph.PartLimits{MaxOperations: 4096, MaxBytes: 256 << 10}, maxInFlight: 2}
-	sharedPace    = pace{part: graph.PartLimits{MaxOperations: 512, MaxBytes: 32 << 10}, maxInFlight: 1, pauseFactor: 4}
+	exclusivePace = pace{part: graph.PartLimits{MaxOperations: 4096, MaxBytes: 256 << 10, MaxApplyTime: 100 * time.Millisecond}, maxInFlight: 2}
+	sharedPace    = pace{part: graph.PartLimits{MaxOperations: 512, MaxBytes: 32 << 10, MaxApplyTime: 20 * time.Millisecond}, maxInFlight: 1, pauseFactor: 4}
 )
 
 // contentionWindow is how long a large write stays at the slower pace after another write was proposed.
@@ -107,6 +107,9 @@ func (w *largeWrite) end() {
 	l, m, last := w.writeQueue, w.member, graph.Part{}
 	if err == nil {
 		last = w.draft.LastPart()
+		err = l.awaitFollowers(w.ticket, last.ApplyTime)
+	}
+	if err == nil {
 		err = l.claimForEvents(w.base.Meta(), last.On.Meta(), last.Built.Meta())
 	}
 	if err != nil {
@@ -139,6 +142,9 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 		return next, err
 	}
 	if err := w.pause(pace); err != nil {
+		return next, err
+	}
+	if err := l.awaitFollowers(w.ticket, p.ApplyTime); err != nil {
 		return next, err
 	}
 	if err := l.checkCapacity(w.base, p); err != nil {
@@ -181,14 +187,7 @@ func (w *largeWrite) pause(p pace) error {
 	if w.number == 0 || p.pauseFactor == 0 {
 		return nil
 	}
-	pause := time.NewTimer(p.pauseFactor * time.Since(w.since))
-	defer pause.Stop()
-	select {
-	case <-pause.C:
-		return nil
-	case <-w.ticket.ctx.Done():
-		return context.Cause(w.ticket.ctx)
-	}
+	return w.ticket.sleep(p.pauseFactor * time.Since(w.since))
 }
 
 // drain waits until no more than the given number of parts are in flight. It returns an error if a part failed, in

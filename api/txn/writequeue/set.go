@@ -54,6 +54,8 @@ type Set struct {
 	changingIDForm sync.Map
 	// replacing has the places of the databases that are being replaced.
 	replacing sync.Map
+	// backlog keeps the tenants from writing faster than followers apply.
+	backlog backlog
 
 	mu          sync.Mutex // guards the fields below
 	term        uint64     // 0 while this node is not the leader

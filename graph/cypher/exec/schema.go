@@ -22,7 +22,8 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		return Result{}, err
 	}
 	if d != nil {
-		d.OnLongWork(longWorkPause(ctx, in))
+		outer := d.OnLongWork(longWorkPause(ctx, in))
+		defer func() { d.OnLongWork(outer) }()
 	}
 	var result Result
 	if q.Mode == ast.ModeProfile {

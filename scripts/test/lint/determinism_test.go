@@ -41,6 +41,8 @@ var exceptions = []struct{ pkg, what, function, reason string }{
 	{"graph", "range over a map", "(*Column).prune", "a reader removes cached cells, in any order; Apply never calls it"},
 	{"fsm", "range over a map", "(*Expiries).Paused", "it serves metrics and the doctor; Apply never calls it"},
 	{"fsm", "range over a map", "(*Feed).reset", "it wakes readers, in any order"},
+	{"graph", "time.Now", "startStopwatch", "only drafts have a stopwatch; it decides where their parts end"},
+	{"graph", "time.Since", "(*stopwatch).read", "only drafts have a stopwatch; it decides where their parts end"},
 	{"graph", "math/rand/v2", "(Capture).restarted", "the leader draws a stream's first hash for its draft; Apply gets it in an operation"},
 	{"fsm/internal/imagefiles", "os", "", "an image and its journal are used only in place of records with the same stamp and digest"},
 }
