@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -38,7 +39,9 @@ func (s *Server) linger(c echo.Context, write func() error) error {
 		trackedConnOf(r.Context()).Answered()
 	}
 	if err == nil {
-		_, err = io.Copy(io.Discard, io.LimitReader(&discardedBody{in: r.Body}, max(smallBody, lingerBodies*s.bodyLimit(c).Bytes)))
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), lingerTime)
+		defer cancel()
+		err = s.discard(ctx, io.LimitReader(r.Body, max(smallBody, lingerBodies*s.bodyLimit(c).Bytes)))
 	}
 	if err != nil && !closes && r.ProtoMajor == 1 {
 		panic(http.ErrAbortHandler) // the rest of the body must not be taken for a request
@@ -46,22 +49,26 @@ func (s *Server) linger(c echo.Context, write func() error) error {
 	return err
 }
 
-// A discarded body pauses for discardPause after each shortDiscards reads of less than shortDiscardBytes. Such a read may have decoded
-// hundreds of tiny chunks, which nobody is billed for. A slow client loses nothing, since its bytes gather meanwhile.
-const shortDiscardBytes, shortDiscards, discardPause = 3 << 10, 16, 100 * time.Millisecond
+// Nobody is billed for a discarded body, and its sender may be unknown. So all of them together get only discardReadsPerSecond reads,
+// each of up to discardReadBytes, or of 4 KiB of tiny chunks. A slow client loses nothing, since its bytes gather meanwhile.
+const discardReadsPerSecond, discardReadBytes = 2000, 64 << 10
 
-type discardedBody struct {
-	in         io.Reader
-	shortReads int
-}
-
-// Read implements io.Reader.
-func (d *discardedBody) Read(into []byte) (int, error) {
-	n, err := d.in.Read(into)
-	if n < shortDiscardBytes && err == nil {
-		if d.shortReads++; d.shortReads%shortDiscards == 0 {
-			time.Sleep(discardPause)
+// discard reads a body to its end, unless the context ends first.
+func (s *Server) discard(ctx context.Context, body io.Reader) error {
+	buffer := make([]byte, 512) // most bodies have been read already
+	for {
+		n, err := body.Read(buffer)
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if n == len(buffer) && n < discardReadBytes {
+			buffer = make([]byte, 2*n)
+		}
+		if err := s.discardReads.Wait(ctx); err != nil {
+			return err
 		}
 	}
-	return n, err
 }

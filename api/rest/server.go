@@ -16,6 +16,7 @@ import (
 	"github.com/labstack/echo/v4"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/time/rate"
 
 	"github.com/hivellm/nexus/api"
 	"github.com/hivellm/nexus/api/cells"
@@ -107,6 +108,7 @@ type Server struct {
 	waiting           waitingRequests
 	tenantsInFlight   *socket.FairShare // divides those among the tenants
 	damping           *socket.Damping   // nil in tests that send many invalid keys
+	discardReads      *rate.Limiter
 	echo              *echo.Echo
 	http              *http.Server
 	listener          net.Listener
@@ -135,6 +137,7 @@ func New(c Config) (*Server, error) {
 	s := &Server{config: c, routes: routes, service: c.Service, logger: c.Logger, maxBodyBytes: c.MaxBodyBytes, damping: c.Damping}
 	s.inFlight, s.operatorsInFlight, s.unverified = make(slots, maxInFlight), make(slots, maxOperatorsInFlight), make(slots, maxUnverified)
 	s.tenantsInFlight = socket.NewFairShare(maxInFlight, maxInFlight*3/4, 1)
+	s.discardReads = rate.NewLimiter(discardReadsPerSecond, discardReadsPerSecond/10)
 	s.waiting.byTenant = map[tenancy.ID]int{}
 	s.waiting.most.Store(maxWaiting)
 	if s.damping == nil {
