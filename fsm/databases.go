@@ -48,6 +48,8 @@ type database struct {
 	health atomic.Pointer[health]
 	// unbuildable is set when building one of the database's indexes has failed on this node.
 	unbuildable atomic.Pointer[IndexError]
+	// indexWaiters counts those who wait for its indexes. Without any, a suspended tenant's indexes are not built.
+	indexWaiters atomic.Int32
 	// columnBytes is the share of the accounted memory that column caches take. It is written under the apply lock and
 	// read without a lock.
 	columnBytes atomic.Uint64

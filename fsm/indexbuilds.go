@@ -45,6 +45,15 @@ func (q *indexQueue) queueIndexBuild(d *database, g *graph.Graph) {
 	}
 }
 
+// queueTenant queues the builds that a tenant's suspension has ended. The caller holds apply.
+func (q *indexQueue) queueTenant(t *tenant) {
+	for _, d := range t.databases {
+		if shown := d.published.Load(); shown != nil {
+			q.queueIndexBuild(d, shown.graph)
+		}
+	}
+}
+
 // IndexWork returns a channel that is signalled when BuildIndexes may have work to do.
 func (x *Indexer) IndexWork() <-chan struct{} { return x.unbuilt.work }
 

@@ -64,6 +64,9 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 		if newest := d.published.Load().graph; newest == nil || !newest.Schema().Unbuilt(graph.NeedAll) { // they were dropped
 			return errBuildAbandoned
 		}
+		if x.suspended(d) && d.indexWaiters.Load() == 0 {
+			return errBuildAbandoned
+		}
 		if build.FillsRequested() && x.bill != nil {
 			x.bill(d.place.tenant, time.Since(resumed))
 		}
@@ -95,6 +98,11 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 		x.env.logger.Error("an index cannot be built", "tenant", d.place.tenant.String(), "database", d.Name, "error", err.Error())
 	}
 	x.progress.Broadcast()
+}
+
+func (x *Indexer) suspended(d *database) bool {
+	account, exists := x.env.registry().Account(d.place.tenant)
+	return exists && account.Status == tenancy.StatusSuspended
 }
 
 // installIndexes publishes the newest version together with the built indexes. It returns false if too much was written
@@ -152,6 +160,15 @@ func (m *StateMachine) Writable(ctx context.Context, t tenancy.ID, db tenancy.Da
 
 // awaitIndexes waits until the needed indexes are built, their build has failed, or the database is evicted or dropped.
 func (x *Indexer) awaitIndexes(ctx context.Context, at place, need graph.IndexNeed) error {
+	if d := x.env.registry().find(at); d != nil {
+		d.indexWaiters.Add(1)
+		defer d.indexWaiters.Add(-1)
+		if x.suspended(d) { // an operator's work ignores that
+			x.env.apply.Lock()
+			x.unbuilt.queueIndexBuild(d, d.published.Load().graph)
+			x.env.apply.Unlock()
+		}
+	}
 	err := x.progress.Wait(ctx, func() bool {
 		d := x.env.registry().find(at)
 		if d == nil || d.unbuildable.Load() != nil {

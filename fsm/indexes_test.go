@@ -364,3 +364,47 @@ func TestApply_LeavesLongWorkOnASearchIndexToTheIndexer(t *testing.T) {
 		t.Errorf("the search found %v: %v", hits, err)
 	}
 }
+
+func TestIndexes_OfASuspendedTenantAreBuiltOnlyForAWaiter(t *testing.T) {
+	for _, waits := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newRig(t)
+			id := r.tenant("acme")
+			r.version(id)
+			r.must(r.write(id, 0, people(0, 5000)))
+			r.must(r.write(id, 0, index("i", "x")))
+			setStatus := func(status tenancy.AccountStatus) {
+				current, _ := r.m.Registry().Account(id)
+				account := *current
+				account.Status = status
+				r.must(&command.UpdateTenant{Header: r.header(), Account: account})
+			}
+			builds := func() bool {
+				if err := r.m.Indexer().BuildIndexes(noPause); err != nil {
+					t.Fatal(err)
+				}
+				return !r.version(id).Schema().Unbuilt(graph.NeedAll)
+			}
+			setStatus(tenancy.StatusSuspended)
+			if builds() {
+				t.Fatal("the index of a suspended tenant was built")
+			}
+			if waits {
+				go func() {
+					p, err := r.m.Writable(t.Context(), id, 0, graph.NeedAll)
+					if err != nil {
+						t.Error(err)
+					}
+					p.Release()
+				}()
+				synctest.Wait()
+			} else {
+				setStatus(tenancy.StatusActive)
+			}
+			if !builds() {
+				t.Errorf("with a waiter: %v; the index was not built", waits)
+			}
+			synctest.Wait()
+		})
+	}
+}

@@ -162,7 +162,8 @@ func (b *streamBatch) follow(d *database, before, now graph.Capture) {
 }
 
 // trimTenant keeps the events of all databases of a tenant within its storage quota. The longest stream loses its oldest ones, so that a
-// busy database does not end the cursors of a quiet one. It spares the last write, which begins at an offset in the stream of written.
+// busy database does not end the cursors of a quiet one. It spares the last write, which begins at an offset in the stream of written,
+// unless written is nil.
 func (b *streamBatch) trimTenant(t *tenant, written *database, lastWrite uint64) {
 	quota, limited := t.account.Limits.MaxStorageBytes.Number()
 	for limited {

@@ -42,7 +42,14 @@ func (b *tenantBatch) set(t *tenant) error {
 	b.ledger.changeLimits(t.account)
 	b.records.System().Set(store.Tenants, tenantSuffix(t.account.ID), encoded)
 	b.databases.streams.reveal(t)
+	old, existed := b.state.tenants.Get(t.account.ID.Number())
 	b.state.putTenant(t)
+	if existed && old.account.Limits.MaxStorageBytes != t.account.Limits.MaxStorageBytes && b.atLevel(command.LevelTenantBounds) {
+		b.databases.streams.trimTenant(t, nil, 0)
+	}
+	if existed && old.account.Status == tenancy.StatusSuspended {
+		b.databases.unbuilt.queueTenant(t)
+	}
 	b.markChanged(t.account.ID)
 	b.registryChanged = true
 	return nil

@@ -372,6 +372,10 @@ func TestBounds_EventsOfAllDatabasesFollowTheQuota(t *testing.T) {
 		if events := s.eventsAfter(quiet, 0); len(events) != 1 {
 			s.Errorf("the quiet database has %d events, want 1", len(events))
 		}
+		s.setLimit("max_storage_bytes", quota/10)
+		if kept := s.storage().Events; bounded != (kept <= quota/10) {
+			s.Errorf("under a lower quota, the tenant keeps %d bytes of events", kept)
+		}
 	})
 }
 
