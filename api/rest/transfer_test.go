@@ -11,8 +11,11 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/transfer/export"
+	"github.com/hivellm/nexus/api/transfer/record"
 )
 
 // TestTransfer asks a follower, which holds bodies of up to 512 KiB.
@@ -22,7 +25,7 @@ func TestTransfer(t *testing.T) {
 	server := follower.HTTP
 	for name, test := range map[string]func(*testing.T, *world){
 		"EveryValue": testEveryValue, "Northwind": testNorthwind, "BadLines": testBadLines, "Scripts": testScripts,
-		"BrokenStream": testBrokenStream, "Quota": testIngestQuota, "StoredNodes": testStoredNodes,
+		"BrokenStream": testBrokenStream, "Quota": testIngestQuota, "StoredNodes": testStoredNodes, "ExportedScript": testExportedScript,
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, cluster, server)
@@ -42,11 +45,16 @@ func (w *world) wantRows(query, rows string) {
 	wantIn(w, w.cypher(w.keyA, query), `"rows":`+rows)
 }
 
-// roundTrips exports the default database in each format, and imports that into a new one.
+// roundTrips exports the default database in each format, and imports that into a new one. An edited script is run, and not read as data.
 func (w *world) roundTrips() {
+	files := map[string]string{}
 	for _, format := range export.Formats {
-		w.want(w.do("POST", "/databases", w.keyA, `{"name":"`+format.Name+`"}`), 201)
-		w.want(w.ingest("database="+format.Name, w.do("GET", "/export?format="+format.Name, w.keyA, "").Body.String()), 200)
+		files[format.Name] = w.do("GET", "/export?format="+format.Name, w.keyA, "").Body.String()
+	}
+	files["edited"] = files["cypher"] + "// reviewed\n"
+	for name, file := range files {
+		w.want(w.do("POST", "/databases", w.keyA, `{"name":"`+name+`"}`), 201)
+		w.want(w.ingest("database="+name, file), 200)
 	}
 	digests := map[string]string{}
 	_, all := w.cluster.Leader(w.t).Machine.Digests()
@@ -55,10 +63,11 @@ func (w *world) roundTrips() {
 			digests[d.Name] = d.Meta.Digest.String()
 		}
 	}
-	for _, format := range export.Formats {
-		if digests[format.Name] == "" || digests[format.Name] != digests["default"] {
-			w.t.Errorf("%s: got\n%.3000s\nwant\n%.3000s", format.Name, w.do("GET", "/export?database="+format.Name, w.keyA, "").Body, w.do("GET", "/export", w.keyA, "").Body)
+	for name := range files {
+		if digests[name] == "" || digests[name] != digests["default"] {
+			w.t.Errorf("%s: got\n%.3000s\nwant\n%.3000s", name, w.do("GET", "/export?database="+name, w.keyA, "").Body, w.do("GET", "/export", w.keyA, "").Body)
 		}
+		w.cypher(w.keyA, "DROP DATABASE `"+name+"`")
 	}
 }
 
@@ -79,11 +88,30 @@ func testEveryValue(t *testing.T, w *world) {
 	} {
 		w.cypher(w.keyA, query)
 	}
-	w.want(w.ingest("", `{"type":"node","properties":{"b":"+/8=","e":"","l":["AA==",1],"t":"`+strings.Repeat("*/", 300_000)+`"},"types":{"b":"base64","e":"base64","l":["base64",null]}}`), 200)
-	w.roundTrips()
+	// The larger export is a stream, whose checksum comes too late.
+	for _, size := range []int{1, 300_000} {
+		w.want(w.ingest("", `{"type":"node","properties":{"b":"+/8=","e":"","l":["AA==",1],"t":"`+strings.Repeat("*/", size)+`"},"types":{"b":"base64","e":"base64","l":["base64",null]}}`), 200)
+		w.roundTrips()
+	}
 	if table := w.do("GET", "/export?format=csv", w.keyA, "").Body.String(); !strings.Contains(table, ",'=1+1") || strings.Contains(table, ",=") || strings.Contains(table, `,"=1+1;`) {
 		t.Error("the table has a formula")
 	}
+}
+
+func testExportedScript(_ *testing.T, w *world) {
+	w.cypher(w.keyA, "CREATE (:A {k: 1})-[:R]->(:A {k: 2})")
+	script := w.do("GET", "/export?format=cypher", w.keyA, "").Body.String()
+	wantIn(w, w.want(w.ingest("dry_run", script), 200), `"nodes":2,"relationships":1,"statements":0`)
+
+	edited := strings.Replace(script, "k: 2", "k: 1 + 2", 1)
+	wantIn(w, w.want(w.ingest("", edited), 200), `"statements":5`)
+	w.wantRows("MATCH (a:A) RETURN a.k ORDER BY a.k", "[[1],[1],[2],[3]]")
+	body := edited[:len(edited)-len(record.ScriptEnd(0))]
+	wantIn(w, w.refused(w.ingest("", body+record.ScriptEnd(xxhash.Sum64String(body))), 400, "BAD_REQUEST"), "delete the comment with the checksum")
+
+	w.cypher(w.keyA, "MATCH (a:A {k: 1}) DETACH DELETE a")
+	w.cypher(w.keyA, "CREATE CONSTRAINT FOR (a:A) REQUIRE a.k IS UNIQUE")
+	wantIn(w, w.want(w.ingest("", script), 409), "line 5")
 }
 
 func testNorthwind(t *testing.T, w *world) {

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/cypher/migration"
@@ -28,8 +30,9 @@ const (
 type script struct {
 	mark   string
 	nodes  int
-	unmark []uint64 // the ids at which the statements that remove the mark begin
-	last   string   // the statement that stores the record of migrations, or ""
+	unmark []uint64       // the ids at which the statements that remove the mark begin
+	sum    *xxhash.Digest // of all that was written
+	last   string         // the statement that stores the record of migrations, or ""
 
 	// The open statement, whose items have consecutive ids:
 	first      item
@@ -39,11 +42,19 @@ type script struct {
 }
 
 func beginScript(w *walk) (encoder, []byte, error) {
-	s := &script{mark: fmt.Sprintf("_import_%.8s", w.graph.Meta().Digest)}
-	return s, []byte(record.ScriptFirst + "\n"), nil
+	s := &script{mark: fmt.Sprintf("_import_%.8s", w.graph.Meta().Digest), sum: xxhash.New()}
+	return s, s.hash(0, []byte(record.ScriptFirst+"\n")), nil
 }
 
-func (s *script) item(dst []byte, it *item) []byte {
+// hash adds the text from an offset on to the checksum, and returns the text.
+func (s *script) hash(from int, text []byte) []byte {
+	_, _ = s.sum.Write(text[from:]) // a hash never fails
+	return text
+}
+
+func (s *script) item(dst []byte, it *item) []byte { return s.hash(len(dst), s.add(dst, it)) }
+
+func (s *script) add(dst []byte, it *item) []byte {
 	switch {
 	case it.kind != record.Schema:
 	case strings.HasPrefix(it.names[0], "CALL "+migration.ExpectProcedure), it.names[0] == record.PauseExpiry, strings.HasPrefix(it.names[0], record.SetCapture):
@@ -128,11 +139,14 @@ func (s *script) flush(dst []byte) []byte {
 }
 
 func (s *script) end(dst []byte) []byte {
-	if dst = s.flush(dst); s.nodes == 0 {
-		return append(dst, s.last+record.ScriptLast+"\n"...)
-	}
+	begin := len(dst)
+	dst = s.flush(dst)
 	for _, from := range slices.Backward(s.unmark) {
 		dst = fmt.Appendf(dst, "MATCH (n:%s) WHERE n.%[1]s >= %d REMOVE n:%[1]s, n.%[1]s;\n", s.mark, from)
 	}
-	return fmt.Appendf(dst, "DROP CONSTRAINT %s;\n%s%s\n", s.mark, s.last, record.ScriptLast)
+	if s.nodes > 0 {
+		dst = fmt.Appendf(dst, "DROP CONSTRAINT %s;\n", s.mark)
+	}
+	dst = s.hash(begin, append(dst, s.last...))
+	return append(dst, record.ScriptEnd(s.sum.Sum64())...)
 }

@@ -46,7 +46,7 @@ func (noRows) Row(*graph.Graph, []value.Value) error { return nil }
 func scriptOf(label, key string, v value.Value) string {
 	s := &script{mark: "m", nodes: 1}
 	node := &item{kind: record.Node, id: 1, names: []string{label}, properties: value.NewMap([]string{key}, []value.Value{v})}
-	return string(s.flush(s.item(nil, node)))
+	return string(s.flush(s.add(nil, node)))
 }
 
 func TestScript_NamesAndStringsAreTheSameInNeo4jAndNexus(t *testing.T) {

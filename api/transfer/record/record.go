@@ -171,6 +171,11 @@ const (
 	ScriptLast  = "// End of nexus export."
 )
 
+// ScriptEnd returns the last lines of an exported script, with the XXH64 hash of all bytes before them.
+func ScriptEnd(checksum uint64) string {
+	return fmt.Sprintf("// Checksum: %016x\n%s\n", checksum, ScriptLast)
+}
+
 // Directive begins the comment, after the first word of an exported statement, that holds its ids and parameters as JSON.
 const Directive = "/*nexus "
 

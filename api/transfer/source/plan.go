@@ -200,11 +200,7 @@ func (in *input) add() error {
 		in.note("the file is empty")
 		in.useAll()
 	case "cypher":
-		scripts := firstScripts
-		if len(p.tables)+p.graphs > 0 {
-			scripts = lastScripts
-		}
-		p.Parts = append(p.Parts, Part{in, scripts, in.readScript})
+		return in.addScript()
 	case "graphml":
 		return in.addGraphML(start)
 	case "jsonl":

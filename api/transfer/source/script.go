@@ -24,6 +24,7 @@ type scriptReader struct {
 	*input
 	translator
 	sink   Sink
+	export *exportReader // nil unless the script is an unchanged export
 	record record.Record
 	rows   string // the value of $rows
 	begins bool   // the next record begins a step
@@ -31,13 +32,30 @@ type scriptReader struct {
 	afterSchema bool
 }
 
-// readScript reads Cypher statements. Steps take the place of its transactions.
-func (in *input) readScript(text io.Reader, sink Sink) error {
-	reader := &scriptReader{input: in, translator: translator{indexes: map[string]bool{}}, sink: sink}
+// addScript adds a script, which runs before the data files if it is named before all of them.
+func (in *input) addScript() error {
+	p, order := in.plan, firstScripts
+	if len(p.tables)+p.graphs > 0 {
+		order = lastScripts
+	}
+	unchanged, err := in.isUnchangedExport()
+	space := fmt.Sprint("script ", len(p.Parts))
+	p.Parts = append(p.Parts, Part{in, order, func(text io.Reader, sink Sink) error {
+		reader := &scriptReader{input: in, translator: translator{indexes: map[string]bool{}}, sink: sink}
+		if unchanged && !p.Merge { // scripts are not merged
+			reader.export = &exportReader{sink: sink, space: space}
+		}
+		return reader.read(text)
+	}})
+	return err
+}
+
+// read reads Cypher statements. Steps take the place of its transactions.
+func (r *scriptReader) read(text io.Reader) error {
 	marks := watchScript(text)
 	var transactions Transactions
 	statements := parse.NewScriptReader(marks)
-	statements.SetPace(func() error { return in.plan.memory.checkpoint(0) })
+	statements.SetPace(func() error { return r.plan.memory.checkpoint(0) })
 	for {
 		s, err := statements.Next()
 		var part TransactionPart
@@ -46,22 +64,22 @@ func (in *input) readScript(text io.Reader, sink Sink) error {
 		}
 		switch {
 		case err == io.EOF && marks.unpaired():
-			return sink.Fault(cutFault(marks.lines))
+			return r.sink.Fault(cutFault(marks.lines))
 		case err == io.EOF:
 			return cmp.Or(transactions.End(), err)
 		case err != nil:
 			return err
 		case !s.Command:
-			if err := reader.statement(s, part); err != nil {
+			if err := r.statement(s, part); err != nil {
 				return err
 			}
 		case rowsParameter.MatchString(s.Text):
-			reader.rows = s.Text[strings.IndexByte(s.Text, '['):]
+			r.rows = s.Text[strings.IndexByte(s.Text, '['):]
 		case !strings.EqualFold(s.Text, ":begin") && !strings.EqualFold(s.Text, ":commit"):
 			return fmt.Errorf("line %d: the command %.20s is not supported in an import: run the script with nexus shell", s.Line, strings.Fields(s.Text)[0])
 		}
-		if reader.rows == "" {
-			in.plan.memory.next()
+		if r.rows == "" {
+			r.plan.memory.next()
 		}
 	}
 }
@@ -70,6 +88,11 @@ func (r *scriptReader) statement(s parse.ScriptStatement, part TransactionPart) 
 	r.begins = r.begins || part.BeginsStep
 	if err := s.CheckUse(); err != nil || s.Text == "" {
 		return err
+	}
+	if r.export != nil {
+		if taken, err := r.export.take(s); taken {
+			return cmp.Or(err, r.plan.memory.checkpoint(0))
+		}
 	}
 	if rest, found := strings.CutPrefix(s.Text, "UNWIND $rows AS "); found && r.rows != "" {
 		s.Text, r.rows = "UNWIND "+r.rows+" AS "+rest, ""
