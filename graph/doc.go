@@ -36,7 +36,7 @@
 // ids are private to one database, and keep their names for as long as those are in use; ids of entities are never reused; the Meta of a frozen version is
 // up to date.
 //
-// The package must never know tenants, the log, queries, clocks or files.
+// The package must never know tenants, the log, queries or files. Only a draft reads a clock, to time its operations (applytime.go).
 //
 // # Layout in memory
 //

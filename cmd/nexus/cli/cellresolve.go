@@ -9,8 +9,8 @@ import (
 	"github.com/hivellm/nexus/api/types"
 )
 
-const discardedUsers = "if this has deleted a lost tenant of a HiveHub user, and not only a diverged copy, the user gets a new tenant with the status " +
-	"that the hub has: if you had suspended the old one, suspend its user at the hub"
+const discardedUsers = "if this has deleted a lost tenant of a HiveHub user, and not only a diverged copy, the user gets a new, empty tenant. " +
+	"It begins suspended if you had suspended the lost one"
 
 func (p cellCommands) cellDiscardCommand() *cobra.Command {
 	var confirmed bool
