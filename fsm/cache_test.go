@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 	"github.com/hivellm/nexus/graph/store"
-	"github.com/hivellm/nexus/graph/store/storetest"
+	"github.com/hivellm/nexus/scripts/test/storetest"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/store/storetest"
 	"github.com/hivellm/nexus/graph/value"
+	"github.com/hivellm/nexus/scripts/test/storetest"
 	"github.com/hivellm/nexus/tenancy"
 )
 

@@ -1,7 +1,7 @@
 package apitest
 
 import (
-	"github.com/hivellm/nexus/graph/store/storetest"
+	"github.com/hivellm/nexus/scripts/test/storetest"
 	"github.com/hivellm/nexus/tenancy"
 )
 
