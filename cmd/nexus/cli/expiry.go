@@ -6,8 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/types"
-	"github.com/hivellm/nexus/fsm"
-	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/cmd/nexus/backup/tenantcopy"
 )
 
 // clusterExpiryPaused is the note of the commands that pause a cluster's expiry.
@@ -37,15 +36,14 @@ func (p clusterCommands) clusterExpiryCommand() *cobra.Command {
 	return command
 }
 
-// noteRules tells the operator in which of the databases expiry or data roles are paused at the target.
-func (s *source) noteRules(p *program) {
-	for _, d := range s.databases {
-		if meta, err := s.machine.Meta(s.tenant, d.Number); err == nil && meta.Expiry.Rules > 0 {
-			p.cluster().notePausedExpiry(d.Name)
-		}
-		if _, state, err := s.machine.DatabaseState(fsm.Place{Tenant: s.tenant, Database: d.Number}); err == nil && graph.HasRoles(state) {
-			p.printer().Note(pausedRolesNote, d.Name)
-		}
+// notePausedRules tells the operator in which of the copied databases expiry or data roles are paused.
+func (p *program) notePausedRules(copied *tenantcopy.Source) {
+	expiry, roles := copied.PausedRules()
+	for _, database := range expiry {
+		p.cluster().notePausedExpiry(database)
+	}
+	for _, database := range roles {
+		p.printer().Note(pausedRolesNote, database)
 	}
 }
 

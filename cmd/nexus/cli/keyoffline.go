@@ -3,23 +3,16 @@ package cli
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
 
+	"github.com/hivellm/nexus/cmd/nexus/backup/tenantcopy"
 	"github.com/hivellm/nexus/cmd/nexus/provision"
 	"github.com/hivellm/nexus/tenancy"
 )
-
-// newSecretFor makes a record that of a new key, and returns the key's text.
-func newSecretFor(record *tenancy.KeyRecord) (string, error) {
-	key, err := record.Generate(rand.Reader)
-	record.CreatedAtMs, record.AuthVersion = time.Now().UnixMilli(), 1
-	return key.Reveal(), err
-}
 
 // offlineKeyWait is how long a running node gets to add a key.
 const offlineKeyWait = 20 * time.Second
@@ -30,7 +23,7 @@ func (p setupCommands) createOfflineKey(ctx context.Context, dir, name string) e
 		return cmp.Or(err, usage("--offline needs --data, the data directory of a node on this machine"))
 	}
 	record := tenancy.KeyRecord{Name: name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator, AllowedFunctions: tenancy.EveryPermission()}
-	text, err := newSecretFor(&record)
+	text, err := tenantcopy.NewSecretFor(&record)
 	if err != nil {
 		return err
 	}

@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
-
-	"github.com/hivellm/nexus/graph"
 )
 
 // keyRole holds the flags that give a new key a data role.
@@ -34,16 +32,6 @@ func (r *keyRole) fields(flags *pflag.FlagSet) (role *string, attributes map[str
 		return nil, nil, usage(`--attributes must be a JSON object that repeats no name, such as '{"user": "ann"}'`)
 	}
 	return role, attributes, nil
-}
-
-// withPausedRoles returns a version in which all data roles are paused.
-func withPausedRoles(g *graph.Graph) (*graph.Graph, error) {
-	changes, err := graph.PauseChangedRoles(g.Stamp(), graph.StateOf(g), graph.State{})
-	if err != nil || changes.Count == 0 {
-		return g, err
-	}
-	out, err := graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: changes})
-	return out.Graph, err
 }
 
 // pausedRolesNote is the note of the commands that restore a database with data roles. It takes the database's name.

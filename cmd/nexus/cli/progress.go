@@ -1,6 +1,10 @@
 package cli
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
+)
 
 // progress shows a progress bar if notes go to a terminal.
 type progress struct {
@@ -38,4 +42,16 @@ func (b *progress) end() {
 	if b.shown {
 		fmt.Fprintln(b.program.notes)
 	}
+}
+
+// copyConsole is the tenantcopy.Console of the command line.
+type copyConsole struct{ program *program }
+
+// Note implements tenantcopy.Console.
+func (c copyConsole) Note(format string, args ...any) { c.program.printer().Note(format, args...) }
+
+// Progress implements tenantcopy.Console.
+func (c copyConsole) Progress(database string) (update restore.CopyProgress, end func()) {
+	shown := c.program.progress(database)
+	return shown.update, shown.end
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/types"
 	"github.com/hivellm/nexus/cmd/nexus/backup/restore"
+	"github.com/hivellm/nexus/cmd/nexus/backup/tenantcopy"
 	"github.com/hivellm/nexus/cmd/nexus/client"
 )
 
@@ -57,8 +57,8 @@ func (*retention) Type() string { return "duration" }
 // swapIn makes a restore the tenant's live databases, and returns the restore that holds the replaced ones.
 func (p backupCommands) swapIn(ctx context.Context, cluster *client.Client, tenant string, id uint32, o swapOptions) (replaced types.Restore, err error) {
 	request := types.SwapRequest{KeepSeconds: int64(time.Duration(o.keep) / time.Second), IgnoreLimits: o.ignoreLimits}
-	err = untilKnown(ctx, func() error {
-		return cluster.Into(ctx, http.MethodPost, fmt.Sprintf("%s/%d/swap?exact_keep=true", restoresPath(tenant), id), request, &replaced)
+	err = tenantcopy.UntilKnown(ctx, func() error {
+		return cluster.Into(ctx, http.MethodPost, fmt.Sprintf("%s/%d/swap?exact_keep=true", tenantcopy.RestoresPath(tenant), id), request, &replaced)
 	})
 	if errors.As(err, new(*restore.UnknownOutcome)) || err != nil && ctx.Err() != nil {
 		p.printer().Note(`restore %d may have been swapped in: if so, "nexus tenant restores ls %s" no longer lists it`, id, tenant)
@@ -66,19 +66,10 @@ func (p backupCommands) swapIn(ctx context.Context, cluster *client.Client, tena
 	return replaced, err
 }
 
-func restoresPath(tenant string) string {
-	return "/admin/tenants/" + url.PathEscape(tenant) + "/restores"
-}
-
 // hasCode reports whether an error is a response with a code, from either of the two clients.
 func hasCode(err error, code apierror.Code) bool {
 	problem, refused := errors.AsType[*client.Problem](client.Adapt(err))
 	return refused && problem.Code == code
-}
-
-// untilKnown repeats an idempotent call while its outcome is unknown.
-func untilKnown(ctx context.Context, call func() error) error {
-	return restore.CopyRetry(ctx, func() error { return markUnknown(call()) })
 }
 
 func undoHint(tenant string, replaced types.Restore) string {

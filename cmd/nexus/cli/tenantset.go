@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/backup/tenantcopy"
 	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/cmd/nexus/output"
 )
@@ -169,7 +170,7 @@ func tenantSettingsTable(answer []byte) (output.Table, error) {
 	return table, err
 }
 
-// checkSettingCypher is checkIDFormChange if a tenant is to get another form. form may be nil.
+// checkSettingCypher is tenantcopy.CheckIDFormChange if a tenant is to get another form. form may be nil.
 func checkSettingCypher(ctx context.Context, p *program, id string, form *string) error {
 	if form == nil {
 		return nil
@@ -178,7 +179,7 @@ func checkSettingCypher(ctx context.Context, p *program, id string, form *string
 	if err != nil {
 		return err
 	}
-	refused := checkIDFormChange(ctx, cluster)
+	refused := tenantcopy.CheckIDFormChange(ctx, cluster)
 	if refused == nil {
 		return nil
 	}
