@@ -42,10 +42,10 @@
 //	Integrity    compares digests, scrubs records and restricts damaged databases (R18)
 //	LedgerFeed   reports which tenants' accounts and usage have changed
 //	Feed         reads the events of change streams, and wakes their readers
-//	Watches      tells waiting requests the outcome of their commands (R10; internal/watch)
+//	Watches      tells waiting requests the outcome of their commands (R10; watchtable.go)
 //	Tap          collects a tenant's changes for the source of a move
 //	Offers       caches dry-run results for Apply
-//	Features     reports what the cluster's feature level allows (R17; internal/feature)
+//	Features     reports what the cluster's feature level allows (R17; featurelevel.go)
 //
 // # Databases in memory (R21)
 //

@@ -8,6 +8,19 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
+// A tenant moves between two cells while it works. The cells have separate logs, and any message between them may be lost, late or
+// repeated. Still, at no time may both accept the tenant's writes, and none that was acknowledged may be left behind. So the source's log
+// alone decides, and the target only follows. docs/specs/cells.md lists the steps.
+//
+// Invariants:
+//   - Every step names the epoch of its attempt, so a late or repeated message changes no other attempt.
+//   - The source is fenced, and refuses every change of the tenant, before the target is sealed with equal digests.
+//   - The source can roll back alone until its log says that the tenant has departed. After that entry, nobody can.
+//   - The source keeps its copy until the target serves the tenant.
+//
+// An example: the source has fenced a tenant and the target is sealed, when the source's leader fails. Its successor finds no departure in
+// the log, rolls back, and serves the tenant again. The target asks for the verdict, learns of the rollback, and deletes its copy.
+
 // moveBatch applies the steps of a tenant's move between cells. The steps that carry data are in arrival.go.
 type moveBatch struct {
 	*batchContext

@@ -8,11 +8,18 @@ import (
 	"github.com/hivellm/nexus/graph/store"
 )
 
-// A write that is too large for one command is split into parts. Each part is applied on top of the previous ones, into
-// a store layer that readers do not see (store.View), so the last part costs no more than the others. The first part
-// checks the idempotency key, term and base version. The last part checks the quotas. The others check that the write could
-// still end within them, because staged data takes space too. If any part is rejected, the whole write is. The database is unchanged until the last part is applied. The write is
-// aborted by a new term, another write to the database, or a GiveUpWrite command.
+// A write must be atomic whatever its size, but one huge log entry would hold up every other tenant while it is sent and applied. So a
+// large write is split into parts, between which other commands are applied. Each part goes on top of the previous ones, into a store
+// layer that readers do not see (store.View). The last part only makes that layer visible, and so costs no more than the others.
+//
+// Invariants:
+//   - The database is unchanged until the last part is applied. If any part is rejected, the whole write is.
+//   - The first part checks the idempotency key, the term and the base version, and the last part checks the quotas. The others check
+//     that the write could still end within the quotas, because staged data takes space too.
+//   - A new term, another write to the database, or a GiveUpWrite command aborts the write. So no layer outlasts its leader.
+//
+// An example: a statement creates 60 000 nodes. The first part has 50 000, and readers still count none. Then the leader fails. The
+// first entry of the next term discards the layer on every node, and the statement has had no effect.
 
 // partBatch stages, commits and aborts multi-part writes.
 type partBatch struct {

@@ -7,8 +7,12 @@ import (
 	"github.com/hivellm/nexus/fsm/command"
 )
 
-// This file tells a waiting request what happened to its command in the log, even if the leader or the connection
-// to it is lost (R10).
+// A node that has sent a write to the leader must tell its client what happened, even if the leader or the connection to it is lost
+// (R10). To guess "failed" could make the client write twice. So the node watches its own state machine, which sees every committed
+// command. A command is valid only in the term that it names, so a later term proves that it will never be applied.
+//
+// An example: a follower sends a write to the leader of term 7, and the connection breaks. If the follower then applies the command, it
+// answers with the result. If it applies the start of term 8 first, the write had no effect, and it is sent to the new leader.
 //
 // Invariants: a watch ends at most once. The number of watches is bounded. The state machine calls Notify with the
 // events of a batch, in log order, before it publishes the batch's index or term. The table's lock is a leaf: no other

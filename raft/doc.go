@@ -1,6 +1,12 @@
 // Package raft makes a process a member of a cluster: consensus, leadership, linearizable reads, membership, and calls between
 // nodes.
 //
+// hashicorp/raft orders the log, but its signals do not say when a new leader may act: it can report leadership before the state machine has
+// applied the entries of earlier terms. This package decides that from the state machine, and adds what the library leaves out.
+//
+// An example: a node wins term 8 while its state machine still lacks ten entries of term 7. It proposes TermStart, and does not report
+// that it leads until it has applied that entry, and so the ten before it. Its first write is therefore computed on the newest state.
+//
 // [Node] is the entry point. It creates the components in its subdirectories (wiring.go), starts and stops them in order (node.go), and
 // delegates to them. Each component owns its state, states its invariants in its doc.go, and uses only those listed above it:
 //
