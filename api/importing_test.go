@@ -21,7 +21,7 @@ func TestImport_RefusesAChangedPiece(t *testing.T) {
 	if _, err := source.CreateNode([]string{"A"}, nil); err != nil {
 		t.Fatal(err)
 	}
-	pieces := graph.NewCopy(source.Graph(), graph.DraftLimits{})
+	pieces := graph.NewCopy(source.Graph(), graph.DraftLimits{}, nil)
 	changes, err := pieces.Next()
 	if err != nil {
 		t.Fatal(err)

@@ -63,7 +63,7 @@ func (r restorer) prepare(source *graph.Graph, names ...string) (restores.ID, er
 	info, err := r.via.Service.Components().Restores.Prepare(ctx, operator, plan)
 	id := restores.ID{Tenant: plan.Tenant, Set: info.Set.ID}
 	for _, name := range names {
-		for pieces := graph.NewCopy(source, graph.DraftLimits{}); err == nil && pieces.Made().Digest != meta.Digest; {
+		for pieces := graph.NewCopy(source, graph.DraftLimits{}, nil); err == nil && pieces.Made().Digest != meta.Digest; {
 			piece := restores.ImportPiece{Before: pieces.Made().Digest}
 			if piece.Changes, err = pieces.Next(); err == nil {
 				piece.After = pieces.Made().Digest

@@ -97,7 +97,7 @@ func TestRights_AChunkBringsNoActiveRole(t *testing.T) {
 	target, key := c.Tenant(t, "target")
 	source := restorer{t, c, r.node, r.tenant, r.owner}.version()
 	var err error
-	for pieces := graph.NewCopy(source, graph.DraftLimits{}); err == nil && pieces.Made().Digest != source.Meta().Digest; {
+	for pieces := graph.NewCopy(source, graph.DraftLimits{}, nil); err == nil && pieces.Made().Digest != source.Meta().Digest; {
 		piece := restores.ImportPiece{Before: pieces.Made().Digest}
 		piece.Changes = succeeded(pieces.Next())
 		piece.After = pieces.Made().Digest

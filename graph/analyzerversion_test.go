@@ -25,7 +25,7 @@ func foldingDraft(t *testing.T, version int64) *graph.Draft {
 // copyOf copies a graph as an import does.
 func copyOf(t *testing.T, source *graph.Graph) (*graph.Graph, error) {
 	t.Helper()
-	changes, err := graph.NewCopy(source, graph.DraftLimits{}).Next()
+	changes, err := graph.NewCopy(source, graph.DraftLimits{}, nil).Next()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,14 +11,17 @@ import "time"
 // workBetweenPauses is how long a draft's operations may take together before it calls its pause.
 const workBetweenPauses = time.Millisecond
 
+// workBetweenSettling bounds the operations whose sizes and digests are still to be added up. That cannot pause, and takes time in proportion.
+const workBetweenSettling = 100 * time.Millisecond
+
 // LimitApplyTime is the Limit of a *LimitError about DraftLimits.MaxApplyTime.
 const LimitApplyTime = "milliseconds to apply"
 
 // stopwatch measures the operations of a draft. The zero value measures nothing, which is what Apply needs.
 type stopwatch struct {
 	origin time.Time
-	// elapsed counts since the draft or its current part began, and unpaused since the last pause.
-	elapsed, unpaused time.Duration
+	// elapsed counts since the draft or its current part began, unpaused since the last pause, and unsettled since the last settle.
+	elapsed, unpaused, unsettled time.Duration
 }
 
 func startStopwatch() stopwatch { return stopwatch{origin: time.Now()} }
@@ -45,6 +48,7 @@ func (m *mutation) endStep(began time.Duration) {
 	took := m.watch.read() - began
 	m.watch.elapsed += took
 	m.watch.unpaused += took
+	m.watch.unsettled += took
 }
 
 // ApplyTime returns how long the operations have taken that the draft has not handed out yet.

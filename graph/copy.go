@@ -15,6 +15,7 @@ type Copy struct {
 	source *Graph
 	made   *Graph // the database after all pieces so far
 	limits DraftLimits
+	pause  func() error
 	phases []copyPhase // the remaining phases
 	// pending are the operations that complete a wide entity (copywide.go). They come before the next item of a phase.
 	pending []copyWrite
@@ -28,10 +29,11 @@ type copyWrite func(*Draft) error
 // the next call tries the same item again.
 type copyPhase func(*Draft) (bool, error)
 
-// NewCopy returns a copy of a version. The limits apply to each piece, which Draft.ReplayCopy repeats at the target.
-func NewCopy(source *Graph, limits DraftLimits) *Copy {
+// NewCopy returns a copy of a version. The limits apply to each piece, which Draft.ReplayCopy repeats at the target. pause is that of
+// Draft.OnLongWork while a piece is made. After its error the copy must be dropped.
+func NewCopy(source *Graph, limits DraftLimits, pause func() error) *Copy {
 	limits.MaxBytes = cmp.Or(limits.MaxBytes, DefaultMaxBytes)
-	c := &Copy{source: source.Untracked(), made: Empty(), limits: limits}
+	c := &Copy{source: source.Untracked(), made: Empty(), limits: limits, pause: pause}
 	c.labels = newLabelOrder(c.source)
 	c.phases = []copyPhase{c.schema(), c.nodes(), c.relationships(), c.lastIDs(), c.state()}
 	if c.requiresTooMuch() { // no piece could create such a relationship under its constraints
@@ -52,6 +54,7 @@ func (c *Copy) Next() (Changes, error) { return c.NextOn(c.made, math.MaxInt) }
 func (c *Copy) NextOn(target *Graph, enoughBytes int) (Changes, error) {
 	draft := NewDraft(target, VersionID{Term: 1, Sequence: target.Stamp().Sequence + 1}, c.limits)
 	draft.m.copies = true
+	draft.OnLongWork(c.pause)
 	for len(c.phases) > 0 && draft.Bytes() < enoughBytes {
 		more, err := c.copyNext(draft)
 		if full := (*LimitError)(nil); errors.As(err, &full) && !draft.Empty() {

@@ -17,7 +17,7 @@ func TestCopy_IsEqual(t *testing.T) {
 		source := randomGraph(t, seed)
 		limits := graph.DraftLimits{MaxOperations: 4 + int(seed%9)}
 		target := graph.Empty()
-		c := graph.NewCopy(source, limits)
+		c := graph.NewCopy(source, limits, nil)
 		for piece := uint64(1); ; piece++ {
 			changes, err := c.Next()
 			if err != nil {
@@ -59,7 +59,7 @@ func TestCopy_KeepsTheOrderOfLabels(t *testing.T) {
 			t.Fatal(err)
 		}
 		source, target := draft.Graph(), graph.Empty()
-		c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 3 + int(seed%9)})
+		c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 3 + int(seed%9)}, nil)
 		for piece := uint64(1); ; piece++ {
 			changes, err := c.Next()
 			if err == nil && changes.Count == 0 {
@@ -145,7 +145,7 @@ func TestCopy_FarIDs(t *testing.T) {
 		}
 	}
 	source := draft.Graph()
-	c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 2})
+	c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: 2}, nil)
 	for {
 		changes, err := c.Next()
 		if err != nil {
@@ -164,7 +164,7 @@ func TestCopy_TooLarge(t *testing.T) {
 	if _, err := draft.CreateNode(nil, asMap(map[string]value.Value{"b": value.Bytes(make([]byte, 3000))})); err != nil {
 		t.Fatal(err)
 	}
-	_, err := graph.NewCopy(draft.Graph(), graph.DraftLimits{MaxBytes: 1000}).Next()
+	_, err := graph.NewCopy(draft.Graph(), graph.DraftLimits{MaxBytes: 1000}, nil).Next()
 	if _, ok := errors.AsType[*graph.LimitError](err); !ok {
 		t.Fatalf("copy a node that fits into no piece: error %v, want a LimitError", err)
 	}

@@ -109,7 +109,7 @@ func sourceAtTheLimits(t *testing.T, name string) *graph.Graph {
 
 // copyAll replays each piece as a leader does, and applies it as a follower does.
 func copyAll(source *graph.Graph, limits graph.DraftLimits) (*graph.Graph, error) {
-	c, target := graph.NewCopy(source, limits), graph.Empty()
+	c, target := graph.NewCopy(source, limits, nil), graph.Empty()
 	for piece := uint64(1); ; piece++ {
 		changes, err := c.Next()
 		if err != nil || changes.Count == 0 {

@@ -118,6 +118,14 @@ func (d *Draft) OnLongWork(pause func() error) (before func() error) {
 	return before
 }
 
+// Pause calls the function of OnLongWork, for long work that belongs to the draft's write but is done outside of the draft.
+func (d *Draft) Pause() error {
+	if d.m.pause == nil {
+		return nil
+	}
+	return d.m.pause()
+}
+
 // Graph returns the current version. Later writes copy what they change, so the version stays as it is. The cost
 // depends on what was written since the last call.
 func (d *Draft) Graph() *Graph {
@@ -256,6 +264,9 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 			return 0, err
 		}
 		ops, strings = 0, 0
+	}
+	if d.m.watch.unsettled >= workBetweenSettling {
+		d.settle()
 	}
 	began, err := d.m.beginStep()
 	if err == nil {

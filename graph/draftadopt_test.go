@@ -78,7 +78,7 @@ func TestTrySetProperties_ReadsWhatItWrites(t *testing.T) {
 		if _, err := other.SetNodeProperty(0, key, value.Int(99)); err != nil {
 			t.Fatal(err)
 		}
-		if about := reads.Difference(base, other.Graph()); (about != "") != conflicts {
+		if about := differenceBy(reads.Difference, base, other.Graph()); (about != "") != conflicts {
 			t.Errorf("a write of %s: conflict %q", key, about)
 		}
 	}

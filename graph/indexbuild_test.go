@@ -172,11 +172,11 @@ func TestIndex_IsCarriedOver(t *testing.T) {
 	set := reader.Track()
 	tracked, _ := reader.Graph().Schema().Index("i")
 	nodeIDs(tracked.Seek([]value.Value{value.Int(8)}))
-	if set.Difference(installed, writeQueue.Graph()) != "" {
+	if differenceBy(set.Difference, installed, writeQueue.Graph()) != "" {
 		t.Error("an unchanged span counts as changed because the index is incomplete in the later version")
 	}
 	nodeIDs(tracked.Seek([]value.Value{value.Int(7)}))
-	if set.Difference(installed, writeQueue.Graph()) == "" {
+	if differenceBy(set.Difference, installed, writeQueue.Graph()) == "" {
 		t.Error("a changed span counts as unchanged")
 	}
 }

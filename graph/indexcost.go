@@ -36,6 +36,8 @@ type indexCost struct {
 	changed uint64
 	// entries is the number of times that an entity has changed in an index.
 	entries uint64
+	// visited is the number of times that an index has looked at an entity.
+	visited int
 	// largestBuilt is the size of the largest index that was built for a constraint.
 	largestBuilt uint64
 }
@@ -60,11 +62,12 @@ func (x *Index) entryMemory(properties fields, covered bool) uint64 {
 }
 
 // reserveEntries is called before an entity's properties change. covers says whether one of the indexes covers it before and after.
-// Only drafts have limits: everything in the log must be applied.
+// Only drafts have limits, and only they and views reserve memory: everything in the log must be applied.
 func (m *mutation) reserveEntries(indexes []int, had, has fields, covers func(x *Index) (was, is bool)) error {
-	if !m.decides {
+	if !m.countsEntries() {
 		return nil
 	}
+	m.cost.visited += len(indexes)
 	var added, removed uint64
 	for _, i := range indexes {
 		x := m.g.schema.at(i)
@@ -79,7 +82,7 @@ func (m *mutation) reserveEntries(indexes []int, had, has fields, covers func(x 
 			return err
 		}
 	}
-	if added > MaxEntityIndexBytes && !m.copies {
+	if added > MaxEntityIndexBytes && m.decides && !m.copies {
 		return &LimitError{Limit: LimitIndexBytes, Max: MaxEntityIndexBytes, Found: added}
 	}
 	m.cost.added += added
@@ -87,9 +90,11 @@ func (m *mutation) reserveEntries(indexes []int, had, has fields, covers func(x 
 	return nil
 }
 
+func (m *mutation) countsEntries() bool { return m.decides || m.cost.reserver != nil }
+
 func (m *mutation) reserveNodeEntries(had, has fields) error {
 	m.cost.rewrite(had.record)
-	if !m.decides || m.g.schema.len() == 0 {
+	if !m.countsEntries() || m.g.schema.len() == 0 {
 		return nil
 	}
 	return m.reserveEntries(m.g.schema.onNode(had.record, has.record), had, has, func(x *Index) (was, is bool) { return x.coversNode(had), x.coversNode(has) })

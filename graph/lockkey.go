@@ -249,14 +249,17 @@ const (
 
 // Outdated reports whether a later version has changed what the draft of a transaction has reported keys for since ReportLocks: an
 // entity or the relationships of such a node, a unique value, or the schema. After ReportAllLocks, it also reports a new constraint,
-// and an entity that MERGE might have found.
-func (d *Draft) Outdated(later *Graph) bool {
+// and an entity that MERGE might have found. pause is that of ReadSet.Difference.
+func (d *Draft) Outdated(later *Graph, pause func() error) (bool, error) {
 	l, base := &d.m.locking, d.origin
 	if l.constrains || (l.all || l.defines) && base.meta.SchemaVersion != later.meta.SchemaVersion {
-		return true
+		return true, nil
 	}
-	return slices.ContainsFunc(l.recent, func(w lockedWrite) bool {
+	pace := pacer{pause: pause}
+	outdated := slices.ContainsFunc(l.recent, func(w lockedWrite) bool {
 		switch kind, id, isEntity := w.key.Entity(); {
+		case !pace.step(0) || isEntity && !pace.stepEntity(base, kind, id):
+			return true
 		case !isEntity:
 			return later.hasEntry(w) != base.hasEntry(w)
 		case w.key.Paired():
@@ -266,7 +269,8 @@ func (d *Draft) Outdated(later *Graph) bool {
 		default:
 			return !sameEntity(base, later, kind, id)
 		}
-	}) || l.patterns.cameToFit(base, later, true)
+	}) || l.patterns.cameToFit(&pace, base, later, true)
+	return outdated && pace.err == nil, pace.err
 }
 
 func (g *Graph) hasEntry(w lockedWrite) bool {

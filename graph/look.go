@@ -115,7 +115,8 @@ func (c *comparison) sameFound(of *looks) bool {
 	was.label, is.label = c.resolve(labelNames, of.label)
 	was.key, is.key = c.resolve(keyNames, of.key)
 	spans := merged(of.spans)
-	return eachUnsharedNode(c.base, c.current, func(id NodeID) bool {
+	return c.eachUnshared(c.base, c.current, NodeEntity, func(node uint64) bool {
+		id := NodeID(node)
 		a, b := c.base.nodeRecord(id), c.current.nodeRecord(id)
 		if was.label == is.label && was.key == is.key && bytes.Equal(a, b) {
 			return true

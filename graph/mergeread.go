@@ -111,9 +111,11 @@ func (p *patterns) add(entity EntityKind, name string, keys []string, hash uint6
 	return bytes
 }
 
-// fit reports whether an entity exists and fits a pattern.
-func (p *patterns) fit(g *Graph, kind EntityKind, id uint64) bool {
-	return g.hasEntity(kind, id) && (p.any || slices.ContainsFunc(p.shapes, func(s *shape) bool { return s.entity == kind && s.fits(g, id) }))
+// fit reports whether an entity exists and fits a pattern. Once the work must stop, every entity does.
+func (p *patterns) fit(pace *pacer, g *Graph, kind EntityKind, id uint64) bool {
+	return g.hasEntity(kind, id) && (p.any || slices.ContainsFunc(p.shapes, func(s *shape) bool {
+		return s.entity == kind && (!pace.stepEntity(g, kind, id) || s.fits(g, id))
+	}))
 }
 
 func (s *shape) fits(g *Graph, id uint64) bool {
@@ -134,19 +136,19 @@ func (s *shape) fits(g *Graph, id uint64) bool {
 }
 
 // cameToFit reports whether an entity fits in a later version, and did not in the base. New ones count only with created.
-func (p *patterns) cameToFit(base, later *Graph, created bool) bool {
+func (p *patterns) cameToFit(pace *pacer, base, later *Graph, created bool) bool {
 	for _, kind := range [...]EntityKind{NodeEntity, RelationshipEntity} {
 		if !p.any && !slices.ContainsFunc(p.shapes, func(s *shape) bool { return s.entity == kind }) {
 			continue
 		}
-		if !eachUnsharedEntity(base, later, kind, func(id uint64) bool {
+		if !pace.eachUnshared(base, later, kind, func(id uint64) bool {
 			switch {
 			case !base.hasEntity(kind, id):
-				return !created || !p.fit(later, kind, id)
+				return !created || !p.fit(pace, later, kind, id)
 			case p.any:
 				return sameEntity(base, later, kind, id)
 			}
-			return !p.fit(later, kind, id) || p.fit(base, kind, id)
+			return !p.fit(pace, later, kind, id) || p.fit(pace, base, kind, id)
 		}) {
 			return true
 		}
@@ -160,12 +162,12 @@ func (c *comparison) merged(m *mergeReads) bool {
 		return true
 	}
 	c.patterns = &m.patterns
-	return c.searched(&m.searchReads) && (!m.rebased || !m.patterns.cameToFit(c.base, c.current, false) || c.differs("what a MERGE has looked for"))
+	return c.searched(&m.searchReads) && (!m.rebased || !m.patterns.cameToFit(&c.pacer, c.base, c.current, false) || c.differs("what a MERGE has looked for"))
 }
 
 // ignoresNode reports whether a node is new, and cannot be in a match of the searches that are being compared.
 func (c *comparison) ignoresNode(id NodeID) bool {
-	return c.patterns != nil && !c.base.hasNode(id) && !c.patterns.fit(c.current, NodeEntity, uint64(id))
+	return c.patterns != nil && !c.base.hasNode(id) && !c.patterns.fit(&c.pacer, c.current, NodeEntity, uint64(id))
 }
 
 func (c *comparison) ignoresRelationship(id RelationshipID) bool {
@@ -173,7 +175,7 @@ func (c *comparison) ignoresRelationship(id RelationshipID) bool {
 		return false
 	}
 	r, _ := c.current.relationshipAt(id)
-	return !c.patterns.fit(c.current, RelationshipEntity, uint64(id)) || c.ignoresNode(r.Start) || c.ignoresNode(r.End)
+	return !c.patterns.fit(&c.pacer, c.current, RelationshipEntity, uint64(id)) || c.ignoresNode(r.Start) || c.ignoresNode(r.End)
 }
 
 func (c *comparison) ignores(kind EntityKind, id uint64) bool {
@@ -195,7 +197,9 @@ func (c *comparison) gainedOnlyIgnored(a, b adjacency, d Direction, inBase, inCu
 	var e Expansion
 	kept := uint64(0)
 	for e.begin(b, 0, d, has); e.Next(); {
-		if c.base.hasRelationship(e.Relationship()) { // ends and type never change
+		if !c.step(0) {
+			return false
+		} else if c.base.hasRelationship(e.Relationship()) { // ends and type never change
 			kept++
 		} else if !c.ignoresRelationship(e.Relationship()) {
 			return false
@@ -207,8 +211,8 @@ func (c *comparison) gainedOnlyIgnored(a, b adjacency, d Direction, inBase, inCu
 // setGainedOnlyIgnored is sameSet without the ignored entities.
 func (c *comparison) setGainedOnlyIgnored(kind EntityKind, a, b *idSet) bool {
 	a, b = orEmpty(a), orEmpty(b)
-	return c.patterns != nil && eachIDBeyond(&a.pages, &b.pages, b.has) &&
-		eachIDBeyond(&b.pages, &a.pages, func(id uint64) bool { return a.has(id) || c.ignores(kind, id) })
+	return c.patterns != nil && eachIDBeyond(&a.pages, &b.pages, func(id uint64) bool { return c.step(0) && b.has(id) }) &&
+		eachIDBeyond(&b.pages, &a.pages, func(id uint64) bool { return c.step(0) && (a.has(id) || c.ignores(kind, id)) })
 }
 
 // spanGainedOnlyIgnored compares a range of an index without the ignored entities.
@@ -225,7 +229,9 @@ func (c *comparison) spanGainedOnlyIgnored(a, b *Index, s indexSpan) bool {
 	}
 	old := next(&was)
 	for key := next(&is); key != ""; key = next(&is) {
-		if key == old {
+		if !c.step(0) {
+			return false
+		} else if key == old {
 			old = next(&was)
 		} else if !c.ignores(s.index.Entity, entryID(key)) {
 			return false

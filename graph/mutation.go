@@ -150,6 +150,7 @@ func (m *mutation) end() { *m = mutation{digests: digester{hash: m.digests.hash}
 
 // settle links new relationships, compacts the pages, and adds the size and digest of the touched entities to meta.
 func (m *mutation) settle() error {
+	m.watch.unsettled = 0
 	m.link()
 	m.g.compactor().compact()
 	meta := &m.g.meta

@@ -100,7 +100,7 @@ func TestReadSet_SeesThroughReusedIDsOfNames(t *testing.T) {
 				id := graph.NodeID(random.IntN(2))
 				one := []look{l.ofNode(id), l.ofRelationship(graph.RelationshipID(id)), l.expansion(id), l.between(id, 1-id), l.members(), l.search()}[random.IntN(6)]
 				one.at(d.Graph())
-				if set.Seal(); set.Difference(versions[i], later) != "" {
+				if set.Seal(); differenceBy(set.Difference, versions[i], later) != "" {
 					break
 				}
 				reads = append(reads, one)
@@ -109,7 +109,7 @@ func TestReadSet_SeesThroughReusedIDsOfNames(t *testing.T) {
 						t.Fatalf("seed %d: %s has changed unnoticed", seed, read.words)
 					}
 				}
-				d, rebased = sure(d.Rebase(later)), rebased+1
+				d, rebased = sure(d.Rebase(later, nil, nil)), rebased+1
 			}
 		}
 	}
@@ -132,7 +132,7 @@ func TestReadSet_TreatsARecentNameAsKnown(t *testing.T) {
 	for id := range graph.NodeID(2) {
 		other := graph.NewDraft(base, graph.VersionID{Sequence: 3}, wide)
 		sure(other.SetNodeProperty(id, "owner", value.Int(2)))
-		if about := set.Difference(base, other.Graph()); (about != "") != (id == 0) {
+		if about := differenceBy(set.Difference, base, other.Graph()); (about != "") != (id == 0) {
 			t.Errorf("a write to node %d: %q", id, about)
 		}
 	}

@@ -307,7 +307,7 @@ func TestReadSet_AgainstBruteForce(t *testing.T) {
 			mayBeCoarse = mayBeCoarse || one.coarse(base)
 			words = append(words, one.words)
 		}
-		switch got := set.Difference(base, current) == ""; {
+		switch got := differenceBy(set.Difference, base, current) == ""; {
 		case got && !same:
 			t.Fatalf("seed %d: read %v, which changed, but the read set is unchanged", seed, words)
 		case !got && same && !mayBeCoarse:
@@ -359,7 +359,7 @@ func TestReadSet_NamesOfTheDraftItself(t *testing.T) {
 		if _, err := second.SetNodeProperty(id, c.sets, value.Int(2)); err != nil {
 			t.Fatal(err)
 		}
-		if got := set.Difference(base, second.Graph()) == ""; got != c.unchanged {
+		if got := differenceBy(set.Difference, base, second.Graph()) == ""; got != c.unchanged {
 			t.Errorf("after setting %q: unchanged is %v, want %v", c.sets, got, c.unchanged)
 		}
 	}
@@ -389,7 +389,7 @@ func TestReadSet_IsBounded(t *testing.T) {
 	if got := set.Bytes(); got > 200_000 {
 		t.Errorf("the set takes %d bytes, want at most 200 000", got)
 	}
-	if set.Difference(base, base) != "" {
+	if differenceBy(set.Difference, base, base) != "" {
 		t.Error("a version counts as changed compared with itself")
 	}
 }
@@ -419,7 +419,7 @@ func BenchmarkReadSet_Difference(b *testing.B) {
 		b.Run(fmt.Sprint(read, "_read"), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if set.Difference(base, second.Graph()) != "" {
+				if differenceBy(set.Difference, base, second.Graph()) != "" {
 					b.Fatal("changed")
 				}
 			}
@@ -501,7 +501,7 @@ func TestReadSet_NamesWhatDiffers(t *testing.T) {
 		if err := c.change(second); err != nil {
 			t.Fatal(err)
 		}
-		if got := reads.Difference(base, second.Graph()); got != c.want {
+		if got := differenceBy(reads.Difference, base, second.Graph()); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -555,8 +555,14 @@ func TestReadSet_Supernode(t *testing.T) {
 		}
 		second := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 		c.change(second)
-		if got := set.Difference(base, second.Graph()) == ""; got != c.unchanged {
+		if got := differenceBy(set.Difference, base, second.Graph()) == ""; got != c.unchanged {
 			t.Errorf("%s: unchanged is %v, want %v", c.name, got, c.unchanged)
 		}
 	}
+}
+
+// differenceBy runs a comparison of a read set without pauses.
+func differenceBy(compare func(base, current *graph.Graph, pause func() error) (string, error), base, current *graph.Graph) string {
+	about, _ := compare(base, current, nil) // only a pause has an error
+	return about
 }

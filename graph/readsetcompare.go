@@ -11,31 +11,35 @@ import (
 // thing that differs, without values; "" if nothing does. current must be a later version. Pages that both share are skipped,
 // so the cost depends on what was read where something was written. It may name something although nothing that was read has
 // changed, if the set has names that base did not know or too many spans, but never nothing if something has.
-func (r *ReadSet) Difference(base, current *Graph) string {
-	if about := r.SealedDifference(base, current); about != "" {
-		return about
+//
+// pause is called regularly, unless it is nil. Its error ends the comparison.
+func (r *ReadSet) Difference(base, current *Graph, pause func() error) (string, error) {
+	if about, err := r.SealedDifference(base, current, pause); about != "" || err != nil {
+		return about, err
 	}
-	return r.RecentDifference(base, current)
+	return r.RecentDifference(base, current, pause)
 }
 
 // RecentDifference is Difference for what was read since Seal.
-func (r *ReadSet) RecentDifference(base, current *Graph) string {
+func (r *ReadSet) RecentDifference(base, current *Graph, pause func() error) (string, error) {
 	if base.meta.Stamp == current.meta.Stamp {
-		return ""
+		return "", nil
 	}
-	c := &comparison{base: base, current: current, recorded: r.names}
-	switch {
-	case r.everything:
-		return "the database (the transaction read too much to track the details)"
-	case c.definitions(&r.schema) && c.figures(r) && c.names(r) && c.entities(r) && c.members(r) && c.searched(&r.searchReads) && c.merged(r.merges):
-		return ""
+	if r.everything {
+		return "the database (the transaction read too much to track the details)", nil
 	}
-	return c.difference
+	c := &comparison{pacer: pacer{pause: pause}, base: base, current: current, recorded: r.names}
+	same := c.definitions(&r.schema) && c.figures(r) && c.names(r) && c.entities(r) && c.members(r) && c.searched(&r.searchReads) && c.merged(r.merges)
+	if same || c.err != nil {
+		return "", c.err
+	}
+	return c.difference, nil
 }
 
 // comparison compares two versions of a database. The first is an ancestor of the second. A name that was freed in between
 // may have another id in the second, and its id another name.
 type comparison struct {
+	pacer
 	base, current *Graph
 	recorded      *[nameKinds]names // what the ids of the read set stand for
 	patterns      *patterns         // while the searches of MERGE are compared
@@ -160,17 +164,21 @@ func (c *comparison) property(name nameRef) func(a, b []byte) bool {
 
 // eachNode compares the records of nodes, except those on a page that both versions share. what names a part of a node.
 func (c *comparison) eachNode(what string, ids *idReads, same func(a, b []byte) bool) bool {
-	return eachUnshared(ids, func(page uint64) bool { return pageAt(&c.base.nodes, page) == pageAt(&c.current.nodes, page) },
+	return c.eachRead(ids, func(page uint64) bool { return pageAt(&c.base.nodes, page) == pageAt(&c.current.nodes, page) },
 		func(id uint64) bool {
-			return same(c.base.nodeRecord(NodeID(id)), c.current.nodeRecord(NodeID(id))) || c.differs(what, id)
+			a, b := c.base.nodeRecord(NodeID(id)), c.current.nodeRecord(NodeID(id))
+			return c.step(len(a)+len(b)) && (same(a, b) || c.differs(what, id))
 		})
 }
 
 func (c *comparison) eachRelationship(what string, ids *idReads, same func(id RelationshipID) bool) bool {
-	return eachUnshared(ids, func(page uint64) bool {
+	return c.eachRead(ids, func(page uint64) bool {
 		return pageAt(&c.base.relationships, page) == pageAt(&c.current.relationships, page)
 	},
-		func(id uint64) bool { return same(RelationshipID(id)) || c.differs(what, id) })
+		func(id uint64) bool {
+			return c.stepEntity(c.base, RelationshipEntity, id) && c.stepEntity(c.current, RelationshipEntity, id) &&
+				(same(RelationshipID(id)) || c.differs(what, id))
+		})
 }
 
 // searched compares what searches could have found.
@@ -197,13 +205,19 @@ func (c *comparison) expansions(r *searchReads) bool {
 
 // eachExpansion compares one direction of nodes' relationships. If both ids are unknownName, all types are compared.
 func (c *comparison) eachExpansion(ids *idReads, d Direction, inBase, inCurrent uint32) bool {
-	return eachUnshared(ids, func(page uint64) bool { return pageAt(&c.base.edges, page) == pageAt(&c.current.edges, page) },
+	return c.eachRead(ids, func(page uint64) bool { return pageAt(&c.base.edges, page) == pageAt(&c.current.edges, page) },
 		func(id uint64) bool {
 			a, b := c.base.adjacencyOf(NodeID(id)), c.current.adjacencyOf(NodeID(id))
-			return a.same(b) || sameExpansion(a, b, d, inBase, inCurrent) || c.gainedOnlyIgnored(a, b, d, inBase, inCurrent) ||
+			if same := a.same(b); same || !c.stepEdges(b, d) {
+				return same && c.step(0)
+			}
+			return sameExpansion(a, b, d, inBase, inCurrent) || c.gainedOnlyIgnored(a, b, d, inBase, inCurrent) ||
 				c.differs("the relationships of node %d", id)
 		})
 }
+
+// stepEdges is step for the relationships of a node in one direction. Most leaves of a hub are shared, and need no comparing.
+func (c *comparison) stepEdges(a adjacency, d Direction) bool { return c.step(int(a.total(d))) }
 
 func sameExpansion(a, b adjacency, d Direction, inBase, inCurrent uint32) bool {
 	switch {
@@ -217,11 +231,13 @@ func sameExpansion(a, b adjacency, d Direction, inBase, inCurrent uint32) bool {
 
 // members compares scans of all entities, and counts.
 func (c *comparison) members(r *ReadSet) bool {
-	if r.allNodes && !eachUnsharedNode(c.base, c.current, func(id NodeID) bool { return c.base.hasNode(id) == c.current.hasNode(id) }) {
+	if r.allNodes && !eachUnsharedNode(c.base, c.current, func(id NodeID) bool { return c.step(0) && c.base.hasNode(id) == c.current.hasNode(id) }) {
 		return c.differs("the set of all nodes")
 	}
 	if r.allRelationships && !eachUnsharedRelationship(c.base, c.current,
-		func(id RelationshipID) bool { return c.base.hasRelationship(id) == c.current.hasRelationship(id) }) {
+		func(id RelationshipID) bool {
+			return c.step(0) && c.base.hasRelationship(id) == c.current.hasRelationship(id)
+		}) {
 		return c.differs("the set of all relationships")
 	}
 	return c.counted(r, labelNames) && c.counted(r, typeNames)
@@ -239,7 +255,7 @@ func (c *comparison) sets(kind nameKind, name nameRef) (inBase, inCurrent *idSet
 func (c *comparison) scanned(r *searchReads, kind nameKind) bool {
 	return r.scans[kind].each(func(name nameRef) bool {
 		a, b := c.sets(kind, name)
-		return sameSet(a, b) || c.setGainedOnlyIgnored(EntityKind(kind), a, b) || c.differs("the set of %s %s", memberWords[kind], c.text(kind, name))
+		return c.sameSet(a, b) || c.setGainedOnlyIgnored(EntityKind(kind), a, b) || c.differs("the set of %s %s", memberWords[kind], c.text(kind, name))
 	})
 }
 

@@ -1,22 +1,25 @@
 package graph
 
-// eachUnshared calls same for the ids on pages that the versions do not share, until it returns false. It returns whether
+// eachRead calls same for the ids on pages that the versions do not share, until it returns false. It returns whether
 // all calls returned true.
-func eachUnshared(ids *idReads, shared func(page uint64) bool, same func(id uint64) bool) bool {
+func (c *comparison) eachRead(ids *idReads, shared func(page uint64) bool, same func(id uint64) bool) bool {
 	page, skip := ^uint64(0), false
 	return ids.each(func(id uint64) bool {
 		if id>>pageBits != page {
 			page = id >> pageBits
 			skip = shared(page)
+			if !c.step(0) {
+				return false
+			}
 		}
 		return skip || same(id)
 	})
 }
 
 // sameSet compares two sets of ids. Nil is an empty set.
-func sameSet(a, b *idSet) bool {
+func (c *comparison) sameSet(a, b *idSet) bool {
 	a, b = orEmpty(a), orEmpty(b)
-	return a.count == b.count && eachIDBeyond(&a.pages, &b.pages, b.has)
+	return a.count == b.count && eachIDBeyond(&a.pages, &b.pages, func(id uint64) bool { return c.step(0) && b.has(id) })
 }
 
 func orEmpty(s *idSet) *idSet {

@@ -64,6 +64,9 @@ func (c *comparison) paired(r *searchReads) bool {
 		if c.base.adjacencyOf(p.start).same(c.current.adjacencyOf(p.start)) || c.base.adjacencyOf(p.end).same(c.current.adjacencyOf(p.end)) {
 			continue
 		}
+		if !c.stepEdges(c.current.adjacencyOf(p.start), Outgoing) {
+			return false
+		}
 		var inBase, inCurrent []Type
 		if !p.anyType {
 			was, is := c.resolve(typeNames, p.typ)

@@ -93,16 +93,24 @@ func (g Schema) definitionID(name string) (uint64, bool) {
 	return 0, false
 }
 
+// changedSpanBytes is what a range of an index that has changed counts for the pacer.
+const changedSpanBytes = 4 << 10
+
 // spans compares ranges of indexes. Those that were complete when they were read are made complete in current too.
 func (c *comparison) spans(r *searchReads) bool {
 	if len(r.spans.list) == 0 {
 		return true
 	}
-	current := CarryIndexes(c.base, c.current, nil)
+	current := CarryIndexes(c.base, c.current, func() error {
+		c.step(bytesBetweenPauses)
+		return c.err
+	})
 	var gone distinct[*IndexDefinition]
 	for _, s := range r.spans.list {
 		a, b := c.base.Schema().wholeIndex(s.index), current.Schema().wholeIndex(s.index)
 		switch {
+		case a != b && !c.step(changedSpanBytes):
+			return false
 		case s.index.Kind == VectorIndex || s.index.Kind == FulltextIndex:
 			if a == nil || b == nil || a != b && !a.searched.same(b.searched) {
 				return c.differs("the entries of the index `%s`", s.index.Name)
@@ -154,7 +162,7 @@ func (c *comparison) sameWithoutIndex(d *IndexDefinition, all []indexSpan) bool 
 	spans = merged(spans)
 	was, _ := c.base.Schema().indexOver(*d)
 	is, _ := c.current.Schema().indexOver(*d)
-	return eachUnsharedEntity(c.base, c.current, d.Entity, func(id uint64) bool {
+	return c.eachUnshared(c.base, c.current, d.Entity, func(id uint64) bool {
 		a, b := c.base.Schema().entryOf(was, id), c.current.Schema().entryOf(is, id)
 		return bytes.Equal(a, b) || !among(spans, a) && !among(spans, b) || c.ignores(d.Entity, id)
 	})

@@ -22,11 +22,11 @@ func (r *ReadSet) Forget() {
 }
 
 // SealedDifference is Difference for what was read before Seal.
-func (r *ReadSet) SealedDifference(base, current *Graph) string {
+func (r *ReadSet) SealedDifference(base, current *Graph, pause func() error) (string, error) {
 	if r.sealed == nil {
-		return ""
+		return "", nil
 	}
-	return r.sealed.RecentDifference(base, current)
+	return r.sealed.RecentDifference(base, current, pause)
 }
 
 // add adds the reads of another set on the same base or a later one.

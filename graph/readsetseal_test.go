@@ -56,10 +56,10 @@ next:
 				looks{r}.any().at(transaction.Graph())
 				transaction.RollbackTo(saved)
 				set.Forget()
-				if write(); set.SealedDifference(base, newest) != "" {
+				if write(); differenceBy(set.SealedDifference, base, newest) != "" {
 					continue next
 				}
-				later, err := transaction.Rebase(newest)
+				later, err := transaction.Rebase(newest, nil, nil)
 				if err != nil {
 					continue next
 				}
@@ -70,7 +70,7 @@ next:
 		}
 		write()
 		replayed, serial := onto(newest, 98), onto(newest, 98)
-		if set.Difference(base, newest) != "" || replayed.Replay(transaction.Changes()) != nil {
+		if differenceBy(set.Difference, base, newest) != "" || replayed.Replay(transaction.Changes()) != nil {
 			continue
 		}
 		if again := play(serial, statements); again != answers {
@@ -103,7 +103,7 @@ func TestReadSet_BetweenIgnoresOtherRelationships(t *testing.T) {
 		if _, err := writer.CreateRelationship("R", nodes[one.from], nodes[one.to], nil); err != nil {
 			t.Fatal(err)
 		}
-		if got := set.Difference(base, writer.Graph()); (got != "") != one.differs {
+		if got := differenceBy(set.Difference, base, writer.Graph()); (got != "") != one.differs {
 			t.Errorf("a relationship from %d to %d: got the difference %q", one.from, one.to, got)
 		}
 	}

@@ -2,6 +2,7 @@ package graph
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -31,16 +32,20 @@ func (e *OverwriteError) Error() string {
 // has read may differ in that version. What was read since Seal is dropped. It returns Replay's errors, *OverwriteError and *ExpiryError; the
 // old draft stays valid then, and must not be used otherwise.
 //
-// A replay pauses as the draft does (OnLongWork).
+// pause and reserver are those of OnLongWork and SetReserver for this work. Their errors are returned too.
 //
 // It either replays its own operations on the later version, or copies what others have changed into its own. It copies until that
 // has cost as much as a replay, so all calls together take time in proportion to the others' changes, and each at most to its own.
-func (d *Draft) Rebase(later *Graph) (*Draft, error) {
+func (d *Draft) Rebase(later *Graph, pause func() error, reserver Reserver) (*Draft, error) {
 	moved, r := d, d.m.g.reads
-	if !d.absorb(later) {
+	if !d.absorb(later, pause) {
 		moved = NewDraft(later, later.meta.Stamp, d.limits)
-		moved.OnLongWork(d.m.pause)
-		defer func() { moved.OnLongWork(nil) }()
+		moved.OnLongWork(pause)
+		moved.SetReserver(reserver)
+		defer func() {
+			moved.OnLongWork(nil)
+			moved.SetReserver(nil)
+		}()
 		if moved.AllowRebase(); !d.Empty() {
 			if err := replayFrom(moved, d.origin, d.Changes(), r == nil); err != nil {
 				return nil, err
@@ -140,18 +145,26 @@ func sameEntity(a, b *Graph, kind EntityKind, id uint64) bool {
 // visitsPerChange is how many unchanged entities absorb may look at for the cost of one operation.
 const visitsPerChange = 2 * pageSize
 
+// absorbedBytesPerChange is the size of the records and index entries that absorb may copy for the cost of one operation. So the
+// memory of what a draft has absorbed stays in proportion to its own operations, which are accounted for.
+const absorbedBytesPerChange = 256
+
+// errTooMuchToAbsorb refuses the index entries of a large entity.
+var errTooMuchToAbsorb = errors.New("the changes are too large to absorb")
+
 // absorb copies what others have changed into the draft's version, and makes later its base. It changes nothing and returns false if
 // a replay is due, or if the changes meet the draft's own.
-func (d *Draft) absorb(later *Graph) bool {
+func (d *Draft) absorb(later *Graph, pause func() error) bool {
 	base, own := d.origin, d.Graph().Untracked()
 	if d.absorbed >= d.count || base.meta.SchemaVersion != later.meta.SchemaVersion || base.meta.SchemaVersion != own.meta.SchemaVersion ||
 		base.Schema().UnbuiltMark() != later.Schema().UnbuiltMark() || base.state != later.state || base.meta.Expiry.Pause != later.meta.Expiry.Pause {
 		return false
 	}
 	var changed [2][]uint64
+	pace := pacer{pause: pause}
 	left := (d.count - d.absorbed) * visitsPerChange
 	for _, kind := range [...]EntityKind{NodeEntity, RelationshipEntity} {
-		if !eachUnsharedEntity(base, later, kind, func(id uint64) bool {
+		if !pace.eachUnshared(base, later, kind, func(id uint64) bool {
 			if left--; sameEntity(base, later, kind, id) {
 				return left >= 0
 			}
@@ -162,9 +175,16 @@ func (d *Draft) absorb(later *Graph) bool {
 		}
 		slices.Sort(changed[kind])
 	}
-	copier := entityCopier{NewDraft(own, later.meta.Stamp, DraftLimits{MaxOperations: math.MaxInt, MaxBytes: math.MaxInt})}
+	most := (d.count - d.absorbed) * absorbedBytesPerChange
+	copier := entityCopier{NewDraft(own, later.meta.Stamp, DraftLimits{MaxOperations: math.MaxInt, MaxBytes: most, MaxIndexBytes: uint64(most)})}
+	copier.OnLongWork(pause)
+	copier.SetReserver(copier)
 	copier.m.g.token = d.m.g.token + 1
 	if copier.copyEntities(later, changed) != nil {
+		return false
+	}
+	copied := copier.Bytes() + int(copier.m.cost.added)
+	if copied > most {
 		return false
 	}
 	g := *copier.Graph().Advanced(later.meta.Stamp, later.meta.NextNode, later.meta.NextRelationship)
@@ -173,13 +193,16 @@ func (d *Draft) absorb(later *Graph) bool {
 	*d.m.g = g
 	d.m.touched.nodes.reset(g.meta.NextNode)
 	d.m.touched.relationships.reset(g.meta.NextRelationship)
-	d.origin, d.base, d.absorbed = later, later.meta.Stamp, d.count-left/visitsPerChange
+	d.origin, d.base, d.absorbed = later, later.meta.Stamp, max(d.count-left/visitsPerChange, d.absorbed+copied/absorbedBytesPerChange)
 	d.mixed = true
 	return true
 }
 
 // entityCopier is a draft whose operations are thrown away.
 type entityCopier struct{ *Draft }
+
+// Reserve implements Reserver.
+func (entityCopier) Reserve(int64) error { return errTooMuchToAbsorb }
 
 // copyEntities gives some nodes and relationships the state that they have in another version.
 func (d entityCopier) copyEntities(from *Graph, ids [2][]uint64) error {

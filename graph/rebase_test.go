@@ -122,7 +122,7 @@ func TestRebase_IsTheSerialRun(t *testing.T) {
 		between := graph.NewDraft(base, graph.VersionID{Term: 1, Sequence: 2}, graph.DraftLimits{})
 		run(t, p, between, 1+r.IntN(2))
 		newest := between.Graph()
-		if set.Difference(base, newest) != "" {
+		if differenceBy(set.Difference, base, newest) != "" {
 			disturbed++
 			continue
 		}

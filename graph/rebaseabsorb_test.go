@@ -29,7 +29,7 @@ func TestRebase_EitherWayIsTheReplay(t *testing.T) {
 				statement(transaction, r.Uint64())
 			}
 			newest = writeBeside(t, r, p, newest)
-			moved, err := transaction.Rebase(newest)
+			moved, err := transaction.Rebase(newest, nil, nil)
 			if _, ok := errors.AsType[*graph.OverwriteError](err); ok {
 				overwritten++
 			}
@@ -88,7 +88,7 @@ func TestRebase_ReplaysInLinearTime(t *testing.T) {
 		_, theirs := other.CreateNode([]string{"Item"}, nil)
 		_, own := transaction.CreateNode([]string{"Item"}, nil)
 		newest = other.Graph()
-		moved, err := transaction.Rebase(newest)
+		moved, err := transaction.Rebase(newest, nil, nil)
 		if err := errors.Join(theirs, own, err); err != nil {
 			t.Fatal(err)
 		}
@@ -125,7 +125,7 @@ func TestRebase_RefusesAnEntityWhoseWritesCancelOut(t *testing.T) {
 		must(set(transaction, value.Int(1)))
 		must(set(transaction, value.Null))
 		must(set(other, value.Int(2)))
-		if _, err := transaction.Rebase(other.Graph()); !errors.As(err, new(*graph.OverwriteError)) {
+		if _, err := transaction.Rebase(other.Graph(), nil, nil); !errors.As(err, new(*graph.OverwriteError)) {
 			t.Errorf("%s: got %v, want an OverwriteError", name, err)
 		}
 	}

@@ -166,7 +166,7 @@ func TestSparseIDs_MatchTheirModel(t *testing.T) {
 				}
 				tracked := graph.NewDraft(base, base.Stamp(), wide)
 				reads := tracked.Track()
-				if same := slices.Equal(found, listNodes(scan(tracked.Graph()), nil)); same != (reads.Difference(base, d.Graph()) == "") {
+				if same := slices.Equal(found, listNodes(scan(tracked.Graph()), nil)); same != (differenceBy(reads.Difference, base, d.Graph()) == "") {
 					t.Fatalf("a read set disagrees with a scan, which is the same: %v", same)
 				}
 				r.apply(t, d)

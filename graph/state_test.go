@@ -64,7 +64,7 @@ func TestState_IsTheSameInMemoryOnDiskAndInACopy(t *testing.T) {
 			if err != nil || badCount != nil || recounted != g.Meta() || out.Meta != g.Meta() || !maps.Equal(maps.Collect(StateOf(loaded).All()), want) {
 				t.Fatalf("%s, after %s: got %+v and %+v (%v, %v), want %+v", how, change, out.Meta, recounted, err, badCount, g.Meta())
 			}
-			c := NewCopy(g, DraftLimits{})
+			c := NewCopy(g, DraftLimits{}, nil)
 			if _, err := c.Next(); err != nil || c.Made().Digest != g.Meta().Digest || g.Meta().Bytes != 0 || (g.Meta().Digest == Digest{}) != (len(want) == 0) {
 				t.Errorf("after %s: the copy has %+v (%v), and the version %+v", change, c.Made(), err, g.Meta())
 			}

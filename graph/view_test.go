@@ -191,7 +191,7 @@ func TestRole_DoesNotOverwriteAConcurrentChange(t *testing.T) {
 		d.AllowRebase()
 		must(0, graph.SetRole(d, roleOf(grantAll(graph.NodeEntity))))
 		committed := graph.NewDraft(later, graph.VersionID{Sequence: 9}, wide).Continue(d.Freeze())
-		_, moved := d.Rebase(later)
+		_, moved := d.Rebase(later, nil, nil)
 		if !errors.Is(committed, want) || !errors.Is(moved, want) {
 			t.Errorf("got %v, want %v", cmp.Or(committed, moved), want)
 		}

@@ -35,6 +35,8 @@ type viewSync struct {
 	names [nameKinds]map[uint32]uint32
 
 	unpacedBytes, unsettled int
+	// pacedBytes is the memory that was last reported to pace.
+	pacedBytes uint64
 
 	labels     []Label    // scratch
 	properties []property // scratch
@@ -48,15 +50,28 @@ func newViewSync(next *View, base *Graph, pace ViewPace) *viewSync {
 	g.meta.Stamp = next.source.meta.Stamp
 	s := &viewSync{view: next, source: next.source, filter: newFilter(next.source, next.rules), m: newMutation(&g), pace: pace}
 	s.m.suspects.complete = true
+	s.pacedBytes = base.MemoryBytes()
+	s.m.search.pacer.Pause = func() error { return s.pace(s.pacedBytes) }
+	s.m.cost.reserver = s
 	for kind := range s.names {
 		s.names[kind] = map[uint32]uint32{}
 	}
 	return s
 }
 
+// Reserve implements Reserver, for the index entries of one entity.
+func (s *viewSync) Reserve(bytes int64) error {
+	s.pacedBytes += uint64(bytes)
+	return s.pace(s.pacedBytes)
+}
+
 // step accounts for the work on one entity.
 func (s *viewSync) step(recordBytes int) error {
-	s.unpacedBytes += minStepBytes + recordBytes + s.filter.comparedBytes
+	if err := s.m.search.interrupted; err != nil {
+		return err
+	}
+	s.unpacedBytes += minStepBytes + recordBytes + s.filter.comparedBytes + s.m.cost.visited*minStepBytes + int(s.m.cost.changed)
+	s.m.cost.visited, s.m.cost.changed = 0, 0
 	s.filter.comparedBytes = 0
 	if s.unpacedBytes < paceBytes {
 		return nil
@@ -68,7 +83,8 @@ func (s *viewSync) step(recordBytes int) error {
 			return err
 		}
 	}
-	return s.pace(s.m.g.MemoryBytes())
+	s.pacedBytes = s.m.g.MemoryBytes()
+	return s.pace(s.pacedBytes)
 }
 
 // name returns the view's id for a name of the source, which it interns if necessary.

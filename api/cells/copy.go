@@ -143,7 +143,7 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 	}
 	defer pinned.Release()
 	a.sent[i] = pinned.Graph.Meta()
-	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: pieceBytes})
+	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: pieceBytes}, ctx.Err)
 	for {
 		began, before := time.Now(), pieces.Made()
 		changes, err := pieces.Next()

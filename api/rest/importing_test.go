@@ -43,7 +43,7 @@ func sourceGraph(t testing.TB, nodes int) *graph.Graph {
 // pieces splits a graph into import pieces as "nexus migrate" does.
 func pieces(t testing.TB, source *graph.Graph, operations int) (bodies []string) {
 	t.Helper()
-	c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: operations})
+	c := graph.NewCopy(source, graph.DraftLimits{MaxOperations: operations}, nil)
 	for {
 		piece := restores.ImportPiece{Before: c.Made().Digest}
 		var err error

@@ -42,6 +42,8 @@ type copying struct {
 	source    *graph.Graph
 	set       uint32
 	target    fsm.Place
+	// load accounts for making the current piece.
+	load *running.Load
 }
 
 func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order copyOrder) (Outcome, uint64, error) {
@@ -196,7 +198,7 @@ func (c *copying) discard(ctx context.Context) {
 // fill writes all pieces, and returns the version of the target that has the source's digest. It waits for the target's indexes, so that
 // the first queries after the swap do not have to.
 func (c *copying) fill(ctx context.Context) (graph.VersionID, error) {
-	pieces := graph.NewCopy(c.source, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: writequeue.MaxCommandBytes})
+	pieces := graph.NewCopy(c.source, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: writequeue.MaxCommandBytes}, func() error { return c.load.Pace() })
 	for more := true; more; {
 		err := c.lease.check(false)
 		if err != nil {
@@ -242,12 +244,12 @@ func (c *copying) writePiece(ctx context.Context, pieces *graph.Copy) (bool, err
 	}
 	began := time.Now()
 	owner := running.Owner{Tenant: c.target.Tenant, Job: "copy", Database: c.order.Name}
-	load := c.Running.Load(ctx, owner)
+	c.load = c.Running.Load(ctx, owner)
 	var changes graph.Changes
-	if err = load.Hold(); err == nil {
+	if err = c.load.Pace(); err == nil {
 		changes, err = pieces.NextOn(target.Graph, pieceBytes)
 	}
-	load.Release()
+	c.load.Release()
 	target.Release()
 	if err != nil || changes.Count == 0 {
 		return false, err

@@ -36,9 +36,8 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*writequeue.J
 	}
 	large := c.written.Changes.Count > smallCommit || len(c.written.Changes.Ops) > smallCommitBytes || c.written.IndexWorkBytes() > smallCommitBytes ||
 		c.written.ApplyTime > smallCommitTime
-	if large || c.base.Meta().Capture.Mode != graph.CaptureOff {
-		job.Owner = running.Owner{Tenant: transaction.Place().Tenant, Job: "commit", Database: transaction.Database()}
-	}
+	job.Owner = running.Owner{Tenant: transaction.Place().Tenant, EndsWithTenant: true, Job: "commit", Database: transaction.Database()}
+	job.Brief = !large && c.base.Meta().Capture.Mode == graph.CaptureOff
 	origin := transaction.origin
 	job.Origin = func() graph.EventOrigin { return origin }
 	transaction.mode.beforeCommit(job)
@@ -91,7 +90,7 @@ func (c *commit) draft(on *graph.Graph, draft *graph.Draft) (cypher.Summary, err
 	if c.written.Changes.Count == 0 {
 		return summary, nil
 	}
-	if err := c.mode.validate(c.base, on); err != nil {
+	if err := c.mode.validate(c.base, on, draft.Pause); err != nil {
 		return cypher.Summary{}, err
 	}
 	if err := draft.Continue(c.written); err != nil {

@@ -24,7 +24,7 @@ type mode interface {
 	// beforeCommit completes the job of the commit.
 	beforeCommit(job *writequeue.Job)
 	// validate returns a conflict unless the changes that were made on base may be replayed on the write queue's newest version.
-	validate(base, newest *graph.Graph) error
+	validate(base, newest *graph.Graph, pause func() error) error
 	// bytes estimates the memory of what the mode records, without the locks.
 	bytes() int
 }
@@ -60,7 +60,7 @@ func (snapshot) write(context.Context, *cypher.Query, cypher.Options, cypher.Sin
 
 func (snapshot) beforeCommit(*writequeue.Job) {}
 
-func (snapshot) validate(_, _ *graph.Graph) error { return nil }
+func (snapshot) validate(_, _ *graph.Graph, _ func() error) error { return nil }
 
 func (snapshot) bytes() int { return 0 }
 
@@ -80,13 +80,18 @@ func (v appliedVersions) awaitCommitted(ctx context.Context) error {
 // countWait adds the time since began to Waited.
 func (t *Transaction) countWait(began time.Time) { t.waited += time.Since(began) }
 
+// outdated is graph.Draft.Outdated as work of the running statement.
+func (t *Transaction) outdated(later *graph.Graph) (bool, error) {
+	defer t.side.end()
+	return t.draft.Outdated(later, t.side.pause)
+}
+
 // moveTo makes a later version the transaction's base.
-func (t *Transaction) moveTo(ctx context.Context, later *graph.Graph, index uint64) (err error) {
+func (t *Transaction) moveTo(later *graph.Graph, index uint64) (err error) {
 	moved := t.draft
 	if moved != nil {
-		t.draft.OnLongWork(ctx.Err)
-		moved, err = t.draft.Rebase(later)
-		t.draft.OnLongWork(nil)
+		moved, err = t.draft.Rebase(later, t.side.pause, &t.side)
+		t.side.end()
 		if err != nil {
 			return conflicting(err)
 		}

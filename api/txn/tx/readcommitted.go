@@ -41,7 +41,7 @@ func (m readCommitted) catchUp(ctx context.Context) error {
 	if err != nil || newest.Stamp() == m.transaction.base.Stamp() {
 		return err
 	}
-	return m.transaction.moveTo(ctx, newest, index)
+	return m.transaction.moveTo(newest, index)
 }
 
 func (m readCommitted) write(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (cypher.Summary, error) {
@@ -83,10 +83,10 @@ func (s *readCommittedStatement) mustRepeat(ctx context.Context, a *attempt) (bo
 		return s.blocked, nil
 	}
 	newest, _, err := s.applied.newest(ctx)
-	if err != nil {
+	if err != nil || newest.Stamp() == t.base.Stamp() {
 		return false, err
 	}
-	return newest.Stamp() != t.base.Stamp() && t.draft.Outdated(newest), nil
+	return t.outdated(newest)
 }
 
 func (s *readCommittedStatement) beforeRepeat(ctx context.Context, a *attempt) error {
@@ -104,7 +104,7 @@ func (s *readCommittedStatement) beforeRepeat(ctx context.Context, a *attempt) e
 	return nil
 }
 
-func (m readCommitted) validate(_, _ *graph.Graph) error {
+func (m readCommitted) validate(_, _ *graph.Graph, _ func() error) error {
 	if m.transaction.locks.Bypassed() {
 		return &writequeue.ConflictError{About: "possibly what it has locked, by a serializable write around a change of the tenant's isolation"}
 	}

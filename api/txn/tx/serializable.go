@@ -31,11 +31,12 @@ func (m optimistic) write(ctx context.Context, q *cypher.Query, opts cypher.Opti
 	return m.transaction.write(ctx, q, opts, sink, nil)
 }
 
-func (m optimistic) validate(base, newest *graph.Graph) error {
-	if changed := m.reads.Difference(base, newest); changed != "" {
+func (m optimistic) validate(base, newest *graph.Graph, pause func() error) error {
+	changed, err := m.reads.Difference(base, newest, pause)
+	if changed != "" {
 		return &writequeue.ConflictError{About: changed}
 	}
-	return nil
+	return err
 }
 
 func (m optimistic) bytes() int { return m.reads.Bytes() }
@@ -120,15 +121,18 @@ func (s *serializableStatement) mustRepeat(ctx context.Context, a *attempt) (boo
 			return false, err
 		}
 	}
-	if about := s.earlierDifference(newest); about != "" {
-		return false, s.conflict(about)
-	}
-	return true, nil
+	return s.earlierReadsHold(newest)
 }
 
-// earlierDifference describes what earlier statements have read, and a later version has changed; "" for nothing.
-func (s *serializableStatement) earlierDifference(later *graph.Graph) string {
-	return s.reads.SealedDifference(s.transaction.base, later)
+// earlierReadsHold reports whether a later version has left unchanged what earlier statements have read. If not, the error is that of conflict.
+func (s *serializableStatement) earlierReadsHold(later *graph.Graph) (bool, error) {
+	t := s.transaction
+	defer t.side.end()
+	about, err := s.reads.SealedDifference(t.base, later, t.side.pause)
+	if about != "" {
+		return false, s.conflict(about)
+	}
+	return err == nil, err
 }
 
 // mustHold reports whether the statement's reads must hold in the newest version. If not, the transaction may go on with its own.
@@ -146,11 +150,15 @@ func (s *serializableStatement) conflict(about string) error {
 // that there is no time for that. The error is then a conflict, if no commit would notice.
 func (s *serializableStatement) outdated(newest *graph.Graph, late bool) (bool, error) {
 	t := s.transaction
-	switch {
-	case newest.Stamp() == t.base.Stamp() || s.moves >= maxMoves:
+	if newest.Stamp() == t.base.Stamp() || s.moves >= maxMoves {
 		return false, nil
-	case !late && s.moves == 0 && t.draft.Operations() <= cheapReplay && t.draft.Outdated(newest):
-		return true, nil
+	}
+	if !late && s.moves == 0 && t.draft.Operations() <= cheapReplay {
+		if outdated, err := t.outdated(newest); outdated || err != nil {
+			return outdated, err
+		}
+	}
+	switch {
 	case !s.mustHold():
 		return false, nil
 	case s.changed && late: // the commit compares the reads
@@ -158,11 +166,12 @@ func (s *serializableStatement) outdated(newest *graph.Graph, late bool) (bool, 
 	case !s.changed && s.moved: // it has only read, and that version was the newest during the statement
 		return false, nil
 	}
-	about := s.reads.RecentDifference(t.base, newest)
+	defer t.side.end()
+	about, err := s.reads.RecentDifference(t.base, newest, t.side.pause)
 	if about != "" && late {
 		return false, s.conflict(about)
 	}
-	return about != "", nil
+	return about != "", err
 }
 
 // beforeRepeat also moves the transaction to the newest applied version, if the reads of its earlier statements hold there.
@@ -178,9 +187,9 @@ func (s *serializableStatement) beforeRepeat(ctx context.Context, _ *attempt) er
 	if err != nil || newest.Stamp() == t.base.Stamp() {
 		return err
 	}
-	if about := s.earlierDifference(newest); about != "" {
-		return s.conflict(about)
+	if hold, err := s.earlierReadsHold(newest); !hold {
+		return err
 	}
 	s.moved = true
-	return t.moveTo(ctx, newest, index)
+	return t.moveTo(newest, index)
 }

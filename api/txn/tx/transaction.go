@@ -128,6 +128,7 @@ type Transaction struct {
 	reserved   [2]uint64       // size of the last block, by kind
 	statement  context.Context // the running statement's
 	pacer      exec.Pacer      // the running statement's; may be nil
+	side       sideWork        // the running statement's
 	busy       time.Duration
 	defined    int // schema commands that changed something
 	stats      cypher.Stats
@@ -214,12 +215,17 @@ func (t *Transaction) block(kind graph.EntityKind) (graph.Block, error) {
 // lock.Owner.Wait and a *writequeue.ConflictError; after a conflict, lock.ErrDeadlock or lock.ErrStarved the caller must end the
 // transaction.
 func (t *Transaction) Run(ctx context.Context, q *cypher.Query, opts cypher.Options, sink cypher.Sink) (cypher.Summary, error) {
-	defer func() { t.hasRead, t.waiter = true, nil }()
+	defer func() {
+		t.hasRead, t.waiter = true, nil
+		t.side = sideWork{}
+	}()
 	if t.committing {
 		return cypher.Summary{}, ErrEnding
 	}
 	ctx, executing := phase.Enter(ctx, phase.Execute)
 	defer executing.End()
+	t.side.ctx = ctx
+	t.side.query, _ = opts.Pacer.(*running.Query)
 	opts.Clock.Transaction = t.began
 	t.idForms = t.idForms.With(opts.IDForm)
 	if err := t.mode.beforeStatement(ctx, q); err != nil {

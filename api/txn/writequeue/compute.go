@@ -243,7 +243,7 @@ func (q *writeQueue) evaluate(m *member, current *graph.Graph, draft *graph.Draf
 		if job.FreeIDs != nil {
 			*job.FreeIDs = q.freeIDs(current.Meta())
 		}
-		if job.Owner.Job != "" {
+		if job.Owner.Job != "" && !job.Brief {
 			q.beginWork(m.ticket)
 			if err := q.paceRest(m.ticket, draft, current); err != nil {
 				return err

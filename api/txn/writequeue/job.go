@@ -111,6 +111,8 @@ type Job struct {
 	Origin func() graph.EventOrigin
 	// Owner, unless it is zero, lists, schedules and bills a job whose Options have no running query as their Pacer.
 	Owner running.Owner
+	// Brief says that Draft usually takes less time than scheduling it would. Owner then accounts for it only from its first pause.
+	Brief bool
 	// Background makes a large write use small parts and pauses from its start, so that it does not delay other requests.
 	Background bool
 

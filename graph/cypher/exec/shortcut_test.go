@@ -194,7 +194,7 @@ func TestShortcuts_LeaveReadSetsAsTheyAre(t *testing.T) {
 			t.Errorf("%s: the read set has %d bytes, without shortcuts %d", text, sets[0].Bytes(), sets[1].Bytes())
 		}
 		for _, changed := range later {
-			if with, without := sets[0].Difference(g, changed), sets[1].Difference(g, changed); with != without {
+			if with, without := differenceBy(sets[0].Difference, g, changed), differenceBy(sets[1].Difference, g, changed); with != without {
 				t.Errorf("%s conflicts with %q, without shortcuts with %q", text, with, without)
 			}
 		}
@@ -209,4 +209,10 @@ func TestCountEnds_HasCheckpointsWithinOneWalk(t *testing.T) {
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want the Pacer's error", err)
 	}
+}
+
+// differenceBy runs a comparison of a read set without pauses.
+func differenceBy(compare func(base, current *graph.Graph, pause func() error) (string, error), base, current *graph.Graph) string {
+	about, _ := compare(base, current, nil) // only a pause has an error
+	return about
 }

@@ -66,7 +66,7 @@ var ErrCopyDiffers = errors.New("the target has data that is not from this sourc
 
 // remainder returns a copy without the pieces that lead to a digest, and their number.
 func remainder(ctx context.Context, source *graph.Graph, digest string) (*graph.Copy, int, error) {
-	pieces := graph.NewCopy(source, graph.DraftLimits{MaxOperations: writequeue.MaxOperations, MaxBytes: writequeue.MaxCommandBytes})
+	pieces := graph.NewCopy(source, graph.DraftLimits{MaxOperations: writequeue.MaxOperations, MaxBytes: writequeue.MaxCommandBytes}, ctx.Err)
 	skipped, err := skip(ctx, pieces, digest)
 	return pieces, skipped, err
 }
