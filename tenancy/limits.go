@@ -61,8 +61,8 @@ var limitFields = [...]limitField{
 	{"max_derived_keys", func(l *Limits) *Limit { return &l.MaxDerivedKeys }},
 }
 
-// requiredLimits are those that every plan and account states.
-var requiredLimits = limitFields[:len(limitFields)-1]
+// requiredLimits are the limits that every plan and account states. A new limit must be optional too, since stored accounts lack it.
+var requiredLimits = slices.DeleteFunc(slices.Clone(limitFields[:]), func(field limitField) bool { return field.name == "max_derived_keys" })
 
 // Over returns the limits, with absent ones taken from the plan.
 func (l Limits) Over(plan Limits) Limits {
