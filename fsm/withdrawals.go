@@ -295,7 +295,7 @@ func (w *Withdrawals) followNames(restored *Registry) (list []nameChange, outcom
 			holders[change.Name], names[change.Tenant] = change.Tenant, change.Name
 		}
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(displaced), byNumber) {
+	for _, id := range slices.SortedFunc(maps.Keys(displaced), tenancy.ID.Compare) {
 		if name, exists := names[id]; exists {
 			list = append(list, nameChange{id, name})
 		}
@@ -357,8 +357,6 @@ func (w *Withdrawals) lastChanges(restored *Registry) map[tenancy.ID]statusChang
 	return last
 }
 
-func byNumber(a, b tenancy.ID) int { return cmp.Compare(a.Number(), b.Number()) }
-
 // withdraw repeats the withdrawals in a fork, which has command.LevelIdentities if there are any.
 func (b *clusterBatch) withdraw(w *Withdrawals) {
 	restored := b.committed.Registry()
@@ -382,7 +380,7 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 	if b.state.cells.Self <= tenancy.HomeCell {
 		b.repeatGrants(w)
 	}
-	affected := slices.SortedFunc(maps.Keys(w.records), byNumber)
+	affected := slices.SortedFunc(maps.Keys(w.records), tenancy.ID.Compare)
 	for _, id := range affected {
 		b.putRecord(b.readRecord(id).Merged(w.records[id].after(changes[id])))
 		for _, fact := range w.records[id].Facts {
@@ -403,7 +401,7 @@ func (b *clusterBatch) withdraw(w *Withdrawals) {
 // would lose to every former holder, and for good, although the tenant's cell knows better.
 func (b *clusterBatch) repeatGrants(w *Withdrawals) {
 	ids := slices.SortedFunc(maps.Keys(w.granted), func(x, y tenancy.ID) int {
-		return cmp.Or(cmp.Compare(w.granted[x].AtMs, w.granted[y].AtMs), byNumber(x, y))
+		return cmp.Or(cmp.Compare(w.granted[x].AtMs, w.granted[y].AtMs), x.Compare(y))
 	})
 	for _, id := range ids {
 		before := b.readRecord(id)
@@ -453,7 +451,7 @@ func (b *clusterBatch) repeatDeletions(w *Withdrawals) {
 	for _, id := range w.deleted {
 		b.tenants.delete(&command.DeleteTenant{Tenant: id})
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(w.deletions), byNumber) {
+	for _, id := range slices.SortedFunc(maps.Keys(w.deletions), tenancy.ID.Compare) {
 		news := w.deletions[id]
 		if t, exists := b.tenants.find(id); exists && t.phase().Owns() && t.residenceOrZero().Epoch < news.Epoch {
 			b.tenants.drop(t)
@@ -474,7 +472,7 @@ func (b *clusterBatch) repeatStatuses(w *Withdrawals, changes map[tenancy.ID]sta
 			b.putRecord(tenancy.Record{Tenant: change.tenant, Facts: []tenancy.Fact{hold, stamp}})
 		}
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(changes), byNumber) {
+	for _, id := range slices.SortedFunc(maps.Keys(changes), tenancy.ID.Compare) {
 		change := changes[id]
 		c := &command.ChangeTenant{Header: change.header, Tenant: id, Status: &change.status}
 		b.tenants.change(c)

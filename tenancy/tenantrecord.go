@@ -204,10 +204,4 @@ func (r Record) Name() (last Fact, named bool) {
 }
 
 // Named returns the fact about a name that the tenant has or had.
-func (r Record) Named(name string) (Fact, bool) {
-	at, had := slices.BinarySearchFunc(r.Facts, Fact{Kind: FactName, ID: RouteOfName(name)}, compareFacts)
-	if !had {
-		return Fact{}, false
-	}
-	return r.Facts[at], true
-}
+func (r Record) Named(name string) (Fact, bool) { return r.Find(FactName, RouteOfName(name)) }

@@ -41,12 +41,6 @@ func (s *TenantStatus) After(other *TenantStatus) bool {
 	return s.Epoch > other.Epoch || s.Epoch == other.Epoch && s.RevisionMs > other.RevisionMs
 }
 
-// Supersedes reports whether s, which a backup or an archive shows, is later than the record of a cell. Their epochs may be of
-// different histories, so the clocks decide. Those may differ too, so a resumption must not have a lower epoch either, if it has one.
-func (s *TenantStatus) Supersedes(record *TenantStatus) bool {
-	return record.RevisionMs != 0 && s.RevisionMs > record.RevisionMs && (s.Status == tenancy.StatusSuspended || s.Epoch == 0 || s.Epoch >= record.Epoch)
-}
-
 // ByHub reports whether HiveHub has suspended or deleted the tenant's user. The operator does not decide then.
 func (s *TenantStatus) ByHub() bool { return s.HubStatus != "" && s.HubStatus != tenancy.StatusActive }
 
