@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/hivellm/nexus/fsm/command"
-	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -62,39 +61,6 @@ func TestDirectory_PlacesANameOnceAndBoundsItsAliases(t *testing.T) {
 	}
 	if r.must(&command.PublishTenants{Header: r.header(), Publications: []command.Publication{{Location: at, RevisionMs: 1}}}); leads(1) {
 		t.Error("an alias outlives its tenant")
-	}
-}
-
-func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
-	r := newRig(t)
-	gone, kept, operator := r.tenant("gone"), r.tenant("kept"), operatorKey().ID
-	var withdrawn Withdrawals
-	for _, c := range []command.Command{
-		&command.RevokeKey{KeyID: operator}, &command.CreateKey{}, &command.CreateKey{Rotation: &command.Rotation{KeyID: "rotated"}}, &command.DeleteTenant{Tenant: gone},
-		&command.HubChange{Change: hivehub.Change{Keys: []hivehub.KeyRow{{KeyID: "live"}, {KeyID: "revoked", RevokedAtMs: 1}}}},
-	} {
-		withdrawn.Note(c)
-	}
-	for id, want := range map[string]bool{operator: true, "rotated": true, "revoked": true, "live": false} {
-		if got := withdrawn.Key(tenancy.KeyRecord{ID: id}, 1).RevokedAtMs != 0; got != want {
-			t.Errorf("key %s has ended: %t, want %t", id, got, want)
-		}
-	}
-	offline := &Offline{r.m}
-	if !offline.EndsWith(r.log[len(r.log)-1]) || offline.EndsWith(r.log[0]) {
-		t.Error("the machine does not end with its last entry")
-	}
-	if _, err := offline.Fork(Fork{ClusterID: testCluster, Lost: []string{"n2"}, Withdrawn: withdrawn}); err != nil {
-		t.Fatal(err)
-	}
-	registry := r.m.Registry()
-	if key, _ := registry.Key(operator); key.RevokedAtMs == 0 || !r.m.RemovedMember("n2") {
-		t.Error("the revoked key or the lost member is back")
-	}
-	for account := range registry.AllTenants() {
-		if account.ID != kept && account.Status != tenancy.StatusDeleted {
-			t.Errorf("the deleted tenant %s is back", account.Name)
-		}
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 // A tenant's own cell keeps its account and its record in step. A command changes both, and after a merge the account follows the record.
 
-// holdOf returns the hold that a command of an operator begins. Repeating the command from an archive gives the same one.
+// holdOf returns the hold that a command of an operator begins.
 func holdOf(kind tenancy.FactKind, h *command.Header) tenancy.Fact {
 	return tenancy.NewHold(kind, fmt.Sprint(h.TimeMs, h.Request), h.TimeMs)
 }

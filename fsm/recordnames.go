@@ -28,8 +28,8 @@ func nameHoldersCodec(ids *[]tenancy.ID) func(*fields.Codec) {
 	return func(f *fields.Codec) { fields.List(f, ids, maxNameHolders, command.TenantNumber) }
 }
 
-// laterNamePrefix begins the records of kind store.Directory that mark, by its route, a name that was taken after the moment of a restore.
-// The log does not tell by which tenant.
+// laterNamePrefix begins the records of kind store.Directory that mark, by its route, a name that a restored tenant took after the moment
+// of the restore, and has not kept.
 const laterNamePrefix = "m"
 
 func laterNameSuffix(name string) []byte {
@@ -176,8 +176,7 @@ func (b *batchContext) takeName(record *tenancy.Record, name string) {
 		return
 	}
 	record.Add(NameFact(record.Tenant, name, max(last.AtMs+1, b.state.clock.revisionMs())))
-	repeated := b.state.cells.Member() && b.term <= b.state.cluster.history.Term // a fork does not know what other cells have taken
-	if b.state.cells.Self <= tenancy.HomeCell && !repeated {
+	if b.state.cells.Self <= tenancy.HomeCell {
 		b.grantName(record)
 	}
 }

@@ -133,12 +133,17 @@ func (i *Image) Holds(account *tenancy.Account) ([]tenancy.Fact, error) {
 	if len(holds) == 0 {
 		holds = []tenancy.Fact{{Kind: tenancy.FactSuspension, Epoch: i.header.StatusEpoch, AtMs: i.header.StatusMs}}
 	}
+	return i.Dated(holds), nil
+}
+
+// Dated gives the holds that have no time the moment of the image, and returns them.
+func (i *Image) Dated(holds []tenancy.Fact) []tenancy.Fact {
 	for k := range holds {
 		if holds[k].IsStamp() && holds[k].AtMs <= 1 {
 			holds[k].AtMs = i.Time.UnixMilli()
 		}
 	}
-	return holds, nil
+	return holds
 }
 
 // RevokedKeys returns the keys of a tenant that the source knows as ended, although it has no key record that says so.

@@ -14,8 +14,8 @@ import (
 	"github.com/hivellm/nexus/fsm"
 )
 
-// replayArchive applies the archive up to the source's moment or index, and reads the rest for what was withdrawn since.
-func (i *Image) replayArchive(ctx context.Context, source Source, archive archivedLog) error {
+// replayArchive applies the archive up to the source's moment or index, and the rest to a copy, for what was withdrawn since.
+func (i *Image) replayArchive(ctx context.Context, source Source, archive archivedLog) (err error) {
 	switch {
 	case i.Tenant != "":
 		return errors.New("the archive continues a backup of the cluster, not the export of a tenant")
@@ -29,23 +29,17 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 	if err != nil {
 		return err
 	}
-	last, clock := end.last, wallClock{}
+	last, clock, later := end.last, wallClock{}, laterState{image: i}
+	defer func() { err = errors.Join(err, later.close()) }()
 	err = archive.Entries(i.Applied(), func(entry *fsm.Entry) error {
-		commands := fsm.CommandsOf(entry)
-		at := clock.read(entry, commands).time
+		at := clock.read(entry, fsm.CommandsOf(entry)).time
 		if entry.Index > end.judged && at.After(source.Moment) { // the archive has grown meanwhile
 			last = min(last, i.Applied())
 		}
 		if entry.Index <= last {
 			return i.replay(ctx, entry, at)
 		}
-		for _, c := range commands {
-			if err := i.Directory().WithoutOthersKeys(c); err != nil {
-				return err
-			}
-			i.Withdrawn.Note(c)
-		}
-		return context.Cause(ctx)
+		return cmp.Or(context.Cause(ctx), later.apply(entry))
 	})
 	reached := i.Applied() >= last
 	if target, ok := archive.(*storage.ArchiveReader); ok && err == nil && !reached {
@@ -67,7 +61,8 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 	if !source.Moment.IsZero() {
 		i.Time = source.Moment
 	}
-	return nil
+	i.Withdrawn, err = later.withdrawals()
+	return err
 }
 
 func (i *Image) warn(format string, args ...any) {

@@ -167,13 +167,13 @@ func fanOut(stream io.Reader, n int, read func(k int, copied io.ReadCloser) erro
 }
 
 // copyOf copies a machine as a snapshot travels, with all its checks.
-func (i *Image) copyOf(source *fsm.Offline) (*fsm.Offline, error) {
+func (i *Image) copyOf(source *fsm.Offline, config fsm.Config) (*fsm.Offline, error) {
 	stream, err := source.Recovery().Stream()
 	if err != nil {
 		return nil, err
 	}
 	defer stream.Close()
-	return receive(interruptible{stream, i.supervisor}, i.config)
+	return receive(interruptible{stream, i.supervisor}, config)
 }
 
 // interruptible is a stream that ends with an error once its command is interrupted.

@@ -113,7 +113,7 @@ func (s *Survivor) Compare(other *Survivor) int {
 
 // copyTo fills an image with the whole log applied. The last entries may not have been acknowledged, but any may have been.
 func (s *Survivor) copyTo(ctx context.Context, i *Image) (err error) {
-	if i.Offline, err = i.copyOf(s.machine); err != nil {
+	if i.Offline, err = i.copyOf(s.machine, i.config); err != nil {
 		return err
 	}
 	i.Time = s.Time

@@ -122,9 +122,8 @@ func (t *Import) holds() ([]tenancy.Fact, error) {
 	if err != nil || !t.Request.SameTenant {
 		return own, err
 	}
-	later, changed := t.Image.Withdrawn.LastHolds(t.Image.Registry(), t.Account.ID)
-	if changed {
-		return later, nil
+	if later, changed := t.Image.Withdrawn.LastHolds(t.Account.ID); changed {
+		return t.Image.Dated(later), nil
 	}
-	return append(own, later...), nil
+	return own, nil
 }
