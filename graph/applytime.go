@@ -14,6 +14,9 @@ const workBetweenPauses = time.Millisecond
 // workBetweenSettling bounds the operations whose sizes and digests are still to be added up. That cannot pause, and takes time in proportion.
 const workBetweenSettling = 100 * time.Millisecond
 
+// nameBytesBetweenSettling bounds the one part of that work which is out of proportion: records have names as ids, but digests as text.
+const nameBytesBetweenSettling = 32 << 20
+
 // LimitApplyTime is the Limit of a *LimitError about DraftLimits.MaxApplyTime.
 const LimitApplyTime = "milliseconds to apply"
 
@@ -22,6 +25,8 @@ type stopwatch struct {
 	origin time.Time
 	// elapsed counts since the draft or its current part began, unpaused since the last pause, and unsettled since the last settle.
 	elapsed, unpaused, unsettled time.Duration
+	// unhashedNames counts the names that the next settle will hash, unless a step has just hashed them too.
+	unhashedNames int
 }
 
 func startStopwatch() stopwatch { return stopwatch{origin: time.Now()} }
@@ -49,6 +54,21 @@ func (m *mutation) endStep(began time.Duration) {
 	m.watch.elapsed += took
 	m.watch.unpaused += took
 	m.watch.unsettled += took
+}
+
+func (m *mutation) settlingIsDue() bool {
+	longest := max(m.g.names[labelNames].longest, m.g.names[typeNames].longest, m.g.names[keyNames].longest)
+	return m.watch.unsettled >= workBetweenSettling || m.watch.unhashedNames*longest >= nameBytesBetweenSettling
+}
+
+// settleAsStep settles a draft, and counts the time. It cannot fail, since a draft's entities are in memory.
+func (m *mutation) settleAsStep() {
+	began := m.watch.read()
+	if err := m.settle(); err != nil {
+		panic("graph: " + err.Error())
+	}
+	m.endStep(began)
+	m.watch.unsettled = 0
 }
 
 // ApplyTime returns how long the operations have taken that the draft has not handed out yet.

@@ -26,7 +26,7 @@ func (d *digester) node(g *Graph, id NodeID, record []byte, large *largeRecord) 
 	labels := scanLabels(record)
 	b = appendArray(append(b, 0x92), labels.left)
 	for l, ok := labels.next(); ok; l, ok = labels.next() {
-		b = value.AppendEncodedString(b, g.LabelName(l))
+		b = d.appendName(b, g.LabelName(l))
 	}
 	return d.finish(d.properties(g, b, labels.rest, large))
 }
@@ -64,7 +64,7 @@ func (d *digester) properties(g *Graph, b, properties []byte, large *largeRecord
 		s, b = d.resume(large, b)
 	}
 	for p, ok := s.next(); ok; p, ok = s.next() {
-		b = value.AppendEncodedString(b, g.PropertyKeyName(p.key))
+		b = d.appendName(b, g.PropertyKeyName(p.key))
 		if len(p.value) <= maxCopiedBytes {
 			b = append(b, p.value...)
 			continue
@@ -77,6 +77,15 @@ func (d *digester) properties(g *Graph, b, properties []byte, large *largeRecord
 		}
 	}
 	return b
+}
+
+// appendName keeps the buffer small, since the names of one record may be thousands of times as long as the record.
+func (d *digester) appendName(b []byte, name string) []byte {
+	if len(b) > MaxNameBytes {
+		d.hash.Write(b)
+		b = b[:0]
+	}
+	return value.AppendEncodedString(b, name)
 }
 
 func (d *digester) finish(b []byte) Digest {

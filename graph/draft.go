@@ -130,7 +130,7 @@ func (d *Draft) Pause() error {
 // depends on what was written since the last call.
 func (d *Draft) Graph() *Graph {
 	if d.frozen == nil {
-		d.settle()
+		d.m.settleAsStep()
 		frozen := *d.m.g
 		d.frozen = &frozen
 		d.m.g.token++
@@ -144,13 +144,6 @@ func (d *Draft) Peek() *Graph {
 	d.m.link()
 	d.m.peeked = true
 	return d.m.g
-}
-
-// settle cannot fail: a draft's entities are in memory.
-func (d *Draft) settle() {
-	if err := d.m.settle(); err != nil {
-		panic("graph: " + err.Error())
-	}
 }
 
 // Savepoint is a state of a draft to which it can return.
@@ -256,6 +249,9 @@ func (d *Draft) replay(o *op, strings []string) error {
 // run records and applies one operation. One that fails or changes nothing leaves no trace, unless the error is that of a
 // pause in a search index: the operation is then complete, and the index behind. strings is the number of strings before the operation used any.
 func (d *Draft) run(o *op, strings int) (changed int, err error) {
+	if d.m.settlingIsDue() {
+		d.m.settleAsStep()
+	}
 	ops := len(d.ops)
 	d.m.interned = d.m.interned[:0]
 	d.ops = appendOp(withRoomFor(d.ops, o), o)
@@ -264,9 +260,6 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 			return 0, err
 		}
 		ops, strings = 0, 0
-	}
-	if d.m.watch.unsettled >= workBetweenSettling {
-		d.settle()
 	}
 	began, err := d.m.beginStep()
 	if err == nil {
@@ -288,6 +281,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		d.m.search.interrupted = nil
 		changed, err = d.m.apply(&d.table, o)
 		d.m.endStep(began)
+		d.m.watch.unhashedNames += len(o.names) + len(o.properties)
 	}
 	if err != nil || changed == 0 {
 		d.ops = d.ops[:ops]

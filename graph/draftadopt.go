@@ -30,9 +30,9 @@ func (d *Draft) Freeze() *Frozen {
 	m := d.m
 	f := &Frozen{Changes: d.Changes(), base: d.origin, suspects: m.suspects, cost: m.cost, bytes: d.Bytes(), guarded: d.rebases && m.g.reads == nil}
 	f.suspects.list, f.cost.reserver = slices.Clone(f.suspects.list), nil
-	f.ApplyTime = d.ApplyTime()
 	f.guards, f.due = d.guards, d.guards.countDue(d)
 	version := *d.Graph()
+	f.ApplyTime = d.ApplyTime()
 	if d.mixed || len(m.incomplete.nodes)+len(m.incomplete.relationships) > 0 || version.meta.SchemaVersion != d.origin.meta.SchemaVersion {
 		return f
 	}

@@ -150,7 +150,7 @@ func (m *mutation) end() { *m = mutation{digests: digester{hash: m.digests.hash}
 
 // settle links new relationships, compacts the pages, and adds the size and digest of the touched entities to meta.
 func (m *mutation) settle() error {
-	m.watch.unsettled = 0
+	m.watch.unsettled, m.watch.unhashedNames = 0, 0
 	m.link()
 	m.g.compactor().compact()
 	meta := &m.g.meta
@@ -199,6 +199,7 @@ func (m *mutation) touchNode(id NodeID, old []byte) {
 	}
 	m.g.meta.Bytes -= m.nodeBytes(old)
 	if l := m.large(NodeEntity, uint64(id), len(old)); l != nil {
+		m.watch.unhashedNames += scanLabels(old).left + int(l.properties)
 		m.g.meta.Digest = m.g.meta.Digest.subtract(l.digest)
 		return
 	}
@@ -211,6 +212,7 @@ func (m *mutation) touchRelationship(id RelationshipID, r Relationship, properti
 	}
 	m.g.meta.Bytes -= m.relationshipBytes(r, properties)
 	if l := m.large(RelationshipEntity, uint64(id), len(properties)); l != nil {
+		m.watch.unhashedNames += 1 + int(l.properties)
 		m.g.meta.Digest = m.g.meta.Digest.subtract(l.digest)
 		return
 	}

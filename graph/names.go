@@ -26,6 +26,8 @@ type names struct {
 	byID   table[string]
 	byName btree.Tree[string, uint32]
 	freed  *freedNames // nil while the table has only grown
+	// longest is no less than the length of any name. It differs between nodes, and only paces drafts.
+	longest int
 }
 
 // freedNames is what removed names leave. Each change makes a copy.
@@ -82,6 +84,7 @@ func (n *names) set(id uint64, name string, token uint64) {
 		n.ownFreed().gaps.add(n.end, token)
 	}
 	name, n.end = strings.Clone(name), max(n.end, id+1)
+	n.longest = max(n.longest, len(name))
 	*ownItem(&n.byID, id, token) = name
 	btree.Set(&n.byName, name, uint32(id), token)
 }
