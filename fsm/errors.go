@@ -50,6 +50,9 @@ var (
 // ErrMemoryFull says that a database could not be loaded, because tenants in use take all of memory.budget.
 var ErrMemoryFull = apierror.Overload("memory", "memory.budget is taken by tenants that are in use")
 
+// ErrLoadOvertaken says that large writes have made a follower begin the load of a database again and again.
+var ErrLoadOvertaken = apierror.Overload("memory", "the database changes faster than this node can load it")
+
 // errNoRoom says that one attempt to load a database found too little free memory. Pin waits and retries.
 var errNoRoom = errors.New("not enough free memory")
 

@@ -9,8 +9,8 @@ import (
 )
 
 // Limits of loading a database from disk. Writes applied during a load are queued and replayed on the loaded version.
-// If the queue overflows, the load restarts. After maxLoadAttempts restarts, a final attempt holds the apply lock,
-// which blocks writes.
+// If the queue overflows, the load restarts. After maxLoadAttempts it fails: to hold the apply lock instead would
+// stop the log for all tenants.
 const (
 	maxLoadQueueBytes = 32 << 20
 	maxLoadAttempts   = 4
@@ -158,9 +158,9 @@ func (r *GraphCache) loadFor(d *database, l *loading) (*version, error) {
 	}
 	r.env.apply.Lock()
 	defer r.env.apply.Unlock()
-	l.restart()
-	g, err := r.read(d, r.env.store().Space(d.place.tenant, d.place.database).Seen(d.view()), r.loadLimit(d))
-	return r.finishLoad(d, l, g, err)
+	d.loading = nil
+	r.account(d, 0)
+	return nil, ErrLoadOvertaken
 }
 
 // read builds a database's version. A load from its records checks them; after one from an image, the scrub has to.

@@ -91,9 +91,9 @@ func (c *ConsistencyResolver) Bookmark(tenant tenancy.ID, index uint64) string {
 	return c.sealer.Seal(tenant, bookmark.Position{Epoch: c.machine.Epoch(), Index: index})
 }
 
-// IsLocalFailure reports whether a read failed because this node's copy is damaged or its memory is short, so that another node
+// IsLocalFailure reports whether a read failed because this node's copy is damaged or cannot be loaded, so that another node
 // may be able to serve it.
 func IsLocalFailure(err error) bool {
 	_, tooBig := errors.AsType[*fsm.TooBigError](err)
-	return tooBig || errors.Is(err, fsm.ErrDamaged) || errors.Is(err, fsm.ErrMemoryFull)
+	return tooBig || errors.Is(err, fsm.ErrDamaged) || errors.Is(err, fsm.ErrMemoryFull) || errors.Is(err, fsm.ErrLoadOvertaken)
 }
