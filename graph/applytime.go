@@ -56,9 +56,9 @@ func (m *mutation) endStep(began time.Duration) {
 	m.watch.unsettled += took
 }
 
-func (m *mutation) settlingIsDue() bool {
-	longest := max(m.g.names[labelNames].longest, m.g.names[typeNames].longest, m.g.names[keyNames].longest)
-	return m.watch.unsettled >= workBetweenSettling || m.watch.unhashedNames*longest >= nameBytesBetweenSettling
+func (s *stopwatch) settlingIsDue(g *Graph) bool {
+	longest := max(g.names[labelNames].longest, g.names[typeNames].longest, g.names[keyNames].longest)
+	return s.unsettled >= workBetweenSettling || s.unhashedNames*longest >= nameBytesBetweenSettling
 }
 
 // settleAsStep settles a draft, and counts the time. It cannot fail, since a draft's entities are in memory.

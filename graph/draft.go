@@ -249,7 +249,7 @@ func (d *Draft) replay(o *op, strings []string) error {
 // run records and applies one operation. One that fails or changes nothing leaves no trace, unless the error is that of a
 // pause in a search index: the operation is then complete, and the index behind. strings is the number of strings before the operation used any.
 func (d *Draft) run(o *op, strings int) (changed int, err error) {
-	if d.m.settlingIsDue() {
+	if d.m.watch.settlingIsDue(d.m.g) {
 		d.m.settleAsStep()
 	}
 	ops := len(d.ops)
