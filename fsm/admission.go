@@ -68,10 +68,17 @@ func (r *roster) checkVacant(a *command.Admission) error {
 	if s.Identity != "" && s.Identity != identity {
 		return refuseImport("tenant %s is not the tenant of the file", id)
 	}
+	if t, known := r.tenants.Get(id.Number()); known && a.Cell == r.cells.Self && s.Cell == a.Cell && t.phase() == tenancy.PhaseDiverged && !t.dropped() {
+		return refuseBesideDivergedCopy(id)
+	}
 	if s.State == StatePlaced && (s.Cell != a.Cell || s.Cell == r.cells.Self && r.hasData(id)) {
 		return refuseImport("tenant %s exists: --replace gives it the file's data, and --name makes a copy", id)
 	}
 	return nil
+}
+
+func refuseBesideDivergedCopy(id tenancy.ID) error {
+	return refuseImport(`this cell keeps a diverged copy of tenant %s: export it, and delete it with "nexus cell discard"`, id)
 }
 
 // presentName returns the name of a lost tenant, or "" if it has none.

@@ -126,7 +126,7 @@ func (b *importBatch) begin(c *command.BeginImport) Result {
 	t, known := b.state.tenants.Get(c.Tenant.Number())
 	switch {
 	case known && t.phase() == tenancy.PhaseDiverged && !t.dropped():
-		return Result{Err: refuseImport(`this cell keeps a diverged copy of tenant %s: export it, and delete it with "nexus cell discard"`, c.Tenant)}
+		return Result{Err: refuseBesideDivergedCopy(c.Tenant)}
 	case known && (t.sealed() || !t.dropped() && !t.phase().Owns()):
 		return Result{Err: ErrImportPending}
 	case b.state.registry().hasData(c.Tenant):

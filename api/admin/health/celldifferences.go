@@ -33,7 +33,7 @@ func differences(o *cells.Overview, cell *cells.Status) (found []Finding) {
 			Next("nexus tenant export id:ID FILE --cell "+cell.Name+", which nexus tenant import can put beside the tenant or in its place; then "+discard))
 	}
 	if len(r.Unnamed) > 0 {
-		found = append(found, Warning.Because("a restore of %s has left tenants without their names: %s", cell.Name, strings.Trim(fmt.Sprint(r.Unnamed), "[]")).Next(rename))
+		found = append(found, Warning.Because("a restore has left tenants of %s without their names: %s", cell.Name, strings.Trim(fmt.Sprint(r.Unnamed), "[]")).Next(rename))
 	}
 	for _, pair := range r.Namesakes {
 		found = append(found, Failure.Because("%s in %s has the name of %s, so each may get the other's tokens and commands", pair[0], cell.Name, pair[1]).
