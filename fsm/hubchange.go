@@ -180,8 +180,11 @@ func (b *hubBatch) syncAccount(u *hubUser, t *tenant, statusChanged bool, out *H
 		account.Limits = account.Explicit.Over(u.row.Limits)
 	}
 	account.Limits = b.state.plans.LimitsOf(&account)
-	if statusChanged && (u.row.Status != tenancy.StatusActive || !b.cells.suspendedSinceHubResumed(t.account)) {
+	if statusChanged {
 		account.Status = u.row.Status
+		if account.Status == tenancy.StatusActive && b.cells.suspendedSinceHubResumed(t.account) {
+			account.Status = tenancy.StatusSuspended
+		}
 	}
 	if account.Plan != t.account.Plan || account.Limits != t.account.Limits || account.Explicit != t.account.Explicit {
 		account.LimitVersion++

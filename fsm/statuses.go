@@ -121,7 +121,7 @@ func (b *cellBatch) hubStatus(account *tenancy.Account) tenancy.AccountStatus {
 // not read it. If that user becomes active, a restored cell is only reading the hub's earlier changes again.
 func (b *cellBatch) suspendedSinceHubResumed(account *tenancy.Account) bool {
 	if b.atLevel(command.LevelIdentities) {
-		return account.Status == tenancy.StatusSuspended && b.readRecord(account.ID).Held(tenancy.FactSuspension)
+		return b.readRecord(account.ID).Held(tenancy.FactSuspension)
 	}
 	latest := b.status(account.ID)
 	return account.Status == tenancy.StatusSuspended && latest.Status == tenancy.StatusSuspended && !latest.ByHub()

@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"encoding/binary"
+	"maps"
 	"math"
 	"slices"
 
@@ -53,8 +54,8 @@ type laterRecord struct {
 }
 
 // WithdrawnBy compares this state with a later one of the same history.
-func (o *Offline) WithdrawnBy(later *Offline) (w Withdrawals, err error) {
-	ids, err := later.Directory().recordedTenants()
+func (o *Offline) WithdrawnBy(later *LaterState) (w Withdrawals, err error) {
+	ids, err := later.recordedTenants()
 	if err != nil {
 		return w, err
 	}
@@ -72,9 +73,12 @@ func (o *Offline) WithdrawnBy(later *Offline) (w Withdrawals, err error) {
 	}
 	w.compareValidatedKeys(o.published.Load().hub.polls, later.published.Load().hub.polls)
 	failure, err := consult(o.Directory(), func(restored *roster) error {
-		_, err := consult(later.Directory(), func(later *roster) bool {
-			w.compareTenants(restored, later, ids)
-			w.compareKeys(restored, later)
+		_, err := consult(later.Directory(), func(now *roster) bool {
+			for _, id := range ids {
+				w.compareTenant(restored, now, later.record(now, id))
+			}
+			w.dropKnownDeletions(restored)
+			w.compareKeys(restored, now)
 			return true
 		})
 		return err
@@ -82,17 +86,20 @@ func (o *Offline) WithdrawnBy(later *Offline) (w Withdrawals, err error) {
 	return w, cmp.Or(failure, err)
 }
 
-// recordedTenants returns the tenants that have a stored record, or that the cluster has served, in their order.
-func (d Directory) recordedTenants() (ids []tenancy.ID, err error) {
+// recordedTenants returns the tenants that the cluster has served, or of which it knows a record, a status or a name, in their order.
+func (l *LaterState) recordedTenants() (ids []tenancy.ID, err error) {
+	d, ids := l.Directory(), slices.SortedFunc(maps.Keys(l.formerNames), tenancy.ID.Compare)
 	for _, t := range d.machine.Registry().tenants.Values() {
 		if t.phase().Owns() && (!t.dropped() || tenancy.IdentityOf(t.account) != "") {
 			ids = append(ids, t.account.ID)
 		}
 	}
-	err = d.scanPrefix(store.Directory, recordPrefix, nil, func(number, _ []byte) error {
-		ids = append(ids, tenancy.IDFromNumber(binary.BigEndian.Uint64(number)))
-		return nil
-	})
+	for _, prefix := range []string{recordPrefix, statusPrefix, factsPrefix} {
+		err = cmp.Or(err, d.scanPrefix(store.Directory, prefix, nil, func(number, _ []byte) error {
+			ids = append(ids, tenancy.IDFromNumber(binary.BigEndian.Uint64(number)))
+			return nil
+		}))
+	}
 	slices.SortFunc(ids, tenancy.ID.Compare)
 	return slices.Compact(ids), err
 }
@@ -115,37 +122,39 @@ func (d Directory) allRevocations() (map[tenancy.Route]command.Revocation, error
 	return all, cmp.Or(badList, badTombstones)
 }
 
-func (w *Withdrawals) compareTenants(restored, later *roster, ids []tenancy.ID) {
-	for _, id := range ids {
-		before, now := restored.record(id), laterRecord{Record: later.record(id)}
-		now.endedByHub = now.Held(tenancy.FactHubSuspension)
-		if t, known := later.tenants.Get(id.Number()); known && t.phase().Owns() {
-			hubStatus := later.hubStatus(t.account)
-			userEnded, active := hubStatus != "" && hubStatus != tenancy.StatusActive, t.account.Status == tenancy.StatusActive
-			now.served = !t.dropped()
-			now.resumed = userEnded && active
-			now.endedByHub = userEnded && !active
-			if t.dropped() && hubStatus != tenancy.StatusDeleted && restored.hasData(id) { // a deleted user's data goes when its retention ends
-				w.deleted = append(w.deleted, id)
-			}
-		}
-		for i, fact := range now.Facts {
-			known, _ := before.Find(fact.Kind, fact.ID)
-			switch {
-			case fact.Kind == tenancy.FactName && fact.AtMs > known.AtMs:
-				now.newNames = append(now.newNames, fact)
-			case fact.Kind == tenancy.FactSuspension && fact.IsStamp() && fact.AtMs <= 1 && !before.Held(fact.Kind): // no release before 0.23.0 has dated it
-				now.Facts[i].AtMs = later.nowMs
-			}
-		}
-		now.newKeys = slices.DeleteFunc(slices.Clone(now.Keys), func(key tenancy.Route) bool {
-			_, known := slices.BinarySearchFunc(before.Keys, key, tenancy.CompareRoutes)
-			return known
-		})
-		if !before.Merged(now.Record).Equal(before) || now.resumed || now.endedByHub {
-			w.records = append(w.records, now)
+func (w *Withdrawals) compareTenant(restored, later *roster, record tenancy.Record) {
+	id := record.Tenant
+	before, now := restored.record(id), laterRecord{Record: record}
+	now.endedByHub = now.Held(tenancy.FactHubSuspension)
+	if t, known := later.tenants.Get(id.Number()); known && t.phase().Owns() {
+		hubStatus := later.hubStatus(t.account)
+		userEnded, active := hubStatus != "" && hubStatus != tenancy.StatusActive, t.account.Status == tenancy.StatusActive
+		now.served = !t.dropped()
+		now.resumed = userEnded && active
+		now.endedByHub = userEnded && !active
+		if t.dropped() && hubStatus != tenancy.StatusDeleted && restored.hasData(id) { // a deleted user's data goes when its retention ends
+			w.deleted = append(w.deleted, id)
 		}
 	}
+	for i, fact := range now.Facts {
+		known, _ := before.Find(fact.Kind, fact.ID)
+		switch {
+		case fact.Kind == tenancy.FactName && fact.AtMs > known.AtMs:
+			now.newNames = append(now.newNames, fact)
+		case fact.Kind == tenancy.FactSuspension && fact.IsStamp() && fact.AtMs <= 1 && !before.Held(fact.Kind): // no release before 0.23.0 has dated it
+			now.Facts[i].AtMs = later.nowMs
+		}
+	}
+	now.newKeys = slices.DeleteFunc(slices.Clone(now.Keys), func(key tenancy.Route) bool {
+		_, known := slices.BinarySearchFunc(before.Keys, key, tenancy.CompareRoutes)
+		return known
+	})
+	if !before.Merged(now.Record).Equal(before) || now.resumed || now.endedByHub {
+		w.records = append(w.records, now)
+	}
+}
+
+func (w *Withdrawals) dropKnownDeletions(restored *roster) {
 	w.deletions = slices.DeleteFunc(w.deletions, func(news command.Publication) bool {
 		known := restored.placement(news.Tenant)
 		return known.Deleted() && known.Epoch >= news.Epoch

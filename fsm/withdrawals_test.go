@@ -36,9 +36,15 @@ func (r *rig) setStatus(id tenancy.ID, status tenancy.AccountStatus) {
 }
 
 // restoreBefore forks the rig as a restore does whose archive leads to the later state.
-func (r *rig) restoreBefore(later *rig) Withdrawals {
-	r.t.Helper()
-	withdrawn, err := (&Offline{r.m}).WithdrawnBy(&Offline{later.m})
+func (r *rig) restoreBefore(t *testing.T, later *rig) Withdrawals {
+	t.Helper()
+	state := NewLaterState(&Offline{r.future(t).m})
+	for _, entry := range later.log[len(r.log):] {
+		if err := state.Replay(entry); err != nil {
+			t.Fatal(err)
+		}
+	}
+	withdrawn, err := (&Offline{r.m}).WithdrawnBy(state)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -68,7 +74,7 @@ func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
 		if offline := (&Offline{r.m}); !offline.EndsWith(r.log[len(r.log)-1]) || offline.EndsWith(r.log[0]) {
 			t.Error("the machine does not end with its last entry")
 		}
-		withdrawn := r.restoreBefore(later)
+		withdrawn := r.restoreBefore(t, later)
 		for _, key := range []tenancy.KeyRecord{revoked, live} {
 			restored, _ := r.m.Registry().Key(key.ID)
 			if want := key.ID == revoked.ID; revokedForGood(restored) != want || (withdrawn.Key(key, 1).RevokedAtMs != 0) != want {
@@ -102,6 +108,8 @@ func TestFork_LeavesNoNameWithItsFormerTenant(t *testing.T) {
 		"a>c +a a>a":     "c b", // the last one was refused
 		"+c a>c +a":      "a b", // the last two were
 		"a>c +d b>e b>b": "a b",
+		"a>c b>a b>d":    "c b", // the tokens of b still name a
+		"a>c b>a -b":     "c",
 	} {
 		t.Run(changes, func(t *testing.T) {
 			atEveryLevel(t, func(t *testing.T, r *rig) {
@@ -117,7 +125,7 @@ func TestFork_LeavesNoNameWithItsFormerTenant(t *testing.T) {
 						later.apply(later.next(&command.ChangeTenant{Tenant: ids[change[:1]], Name: &name}))
 					}
 				}
-				r.restoreBefore(later)
+				r.restoreBefore(t, later)
 				var got []string
 				for _, account := range r.m.Registry().Tenants() {
 					got = append(got, account.Name)
@@ -141,7 +149,7 @@ func TestFork_KeepsTheLastSuspensionOrResumption(t *testing.T) {
 		later.must(later.next(&command.ChangeTenant{Tenant: resumed, Status: new(tenancy.StatusActive), Name: new("free")}))
 		later.wantRefused("a taken name", later.next(&command.ChangeTenant{Tenant: both, Status: new(tenancy.StatusSuspended), Name: new("suspended")}))
 		later.wantRefused("a taken name", later.next(&command.ChangeTenant{Tenant: suspended, Status: new(tenancy.StatusActive), Name: new("both")}))
-		r.restoreBefore(later)
+		r.restoreBefore(t, later)
 		for _, account := range r.m.Registry().Tenants() {
 			if (account.Status == tenancy.StatusSuspended) != (account.ID == suspended) {
 				t.Errorf("tenant %s is %s", account.Name, account.Status)
@@ -156,7 +164,7 @@ func TestFork_HasTheHoldsThatTheServiceHad(t *testing.T) {
 	later := r.future(t)
 	later.setStatus(id, tenancy.StatusSuspended)
 	later.setStatus(id, tenancy.StatusSuspended) // it begins no second hold
-	r.restoreBefore(later)
+	r.restoreBefore(t, later)
 	later.setStatus(id, tenancy.StatusActive) // only a surviving cell knows this
 	survivor, _ := later.m.Directory().Record(id)
 	restored, err := r.m.Directory().Record(id)
@@ -179,7 +187,7 @@ func TestFork_KeepsTheGracePeriodOfALaterRotation(t *testing.T) {
 		later.apply(&command.CreateKey{Header: later.header(), Record: tenantKey(numberedKey(4+i), id), Rotation: &command.Rotation{KeyID: old.ID, GraceMs: grace * int64(1+i/3)}})
 	}
 	later.must(later.next(&command.RevokeKey{KeyID: revoked.ID}))
-	r.restoreBefore(later)
+	r.restoreBefore(t, later)
 	for _, key := range []tenancy.KeyRecord{rotated, revoked, added} {
 		got, known := r.m.Registry().Key(key.ID)
 		if !known || got.Live(at+grace-1) != (key.ID != revoked.ID) || got.Live(at+grace) {
@@ -198,7 +206,7 @@ func TestFork_IgnoresARefusedImport(t *testing.T) {
 	later.wantRefused("an import over a living tenant", later.next(&command.AdmitTenant{Admission: command.Admission{
 		Nonce: tenancy.RouteOfName("nonce"), Account: *account, Keys: []tenancy.KeyRecord{key.Revoked(1)}, EndsKeys: true, Facts: []tenancy.Fact{tenancy.NewHold(tenancy.FactSuspension, "abroad", 1)},
 	}}))
-	r.restoreBefore(later)
+	r.restoreBefore(t, later)
 	account, _ = r.m.Registry().Account(id)
 	if got, _ := r.m.Registry().Key(key.ID); got.RevokedAtMs != 0 || account.Status != tenancy.StatusActive {
 		t.Errorf("the tenant is %s, and its key %+v", account.Status, got)
@@ -227,7 +235,7 @@ func TestFork_KnowsALaterImport(t *testing.T) {
 	later.admitElsewhere(command.Admission{
 		Account: account, Keys: []tenancy.KeyRecord{key.Revoked(1), ended}, EndsKeys: true, Facts: []tenancy.Fact{tenancy.NewHold(tenancy.FactSuspension, "abroad", 1)},
 	})
-	withdrawn := r.restoreBefore(later)
+	withdrawn := r.restoreBefore(t, later)
 	if got, _ := r.m.Registry().Key(key.ID); got.RevokedAtMs != 0 {
 		t.Errorf("the key that the import has left to another tenant is %+v", got)
 	}
@@ -255,7 +263,7 @@ func TestFork_RemembersTheEndOfKeysThatItsStateLacks(t *testing.T) {
 	} {
 		later.must(later.next(c))
 	}
-	r.restoreBefore(later)
+	r.restoreBefore(t, later)
 	for _, key := range []tenancy.KeyRecord{revoked, live, ofDeleted, ofRestored} {
 		if want := key.ID == revoked.ID; r.hasTombstone(key.ID) != want {
 			t.Errorf("key %s has a tombstone: %v, want %v", key.ID, !want, want)
@@ -278,7 +286,7 @@ func TestFork_TheHubUndoesNothingThatAnOperatorDidLater(t *testing.T) {
 	later.must(later.next(&command.RevokeKey{KeyID: resumed.Keys[0].KeyID}))
 	later.setStatus(ann.ID, tenancy.StatusSuspended)
 	later.setStatus(late, tenancy.StatusSuspended)
-	r.restoreBefore(later)
+	r.restoreBefore(t, later)
 	r.hub(resumed)
 	if ann, _ = r.account("ann"); ann.Status != tenancy.StatusSuspended {
 		t.Errorf("the tenant is %s", ann.Status)
@@ -293,6 +301,7 @@ func TestFork_TheHubUndoesNothingThatAnOperatorDidLater(t *testing.T) {
 
 func TestFork_KeepsWhatAPublishedHubHasWithdrawn(t *testing.T) {
 	r := newRig(t)
+	r.pass(1000, 1000)
 	copyOf := func(id string, functions tenancy.PermissionSet) hivehub.ValidatedKey {
 		return hivehub.ValidatedKey{ID: id, UserID: "ann", Functions: functions, ValidatedAtMs: testTimeMs}
 	}
@@ -308,12 +317,12 @@ func TestFork_KeepsWhatAPublishedHubHasWithdrawn(t *testing.T) {
 	later.poll(hivehub.Poll{
 		Users: []hivehub.UserRow{userRow("bob", 1, tenancy.StatusSuspended)}, Keys: []hivehub.ValidatedKey{copyOf("hub:narrowed", none)}, RejectedKeys: []string{"hub:ended"},
 	})
-	r.restoreBefore(later)
+	r.restoreBefore(t, later)
 	if key, _ := r.m.Registry().Key(record.ID); key.RevokedAtMs == 0 {
 		t.Error("the revoked key works again")
 	}
 	_, revived := r.m.Hub().ValidatedKey("hub:ended")
-	if narrowed, _ := r.m.Hub().ValidatedKey("hub:narrowed"); revived || !narrowed.Functions.Equal(none) {
+	if narrowed, _ := r.m.Hub().ValidatedKey("hub:narrowed"); revived || !narrowed.Functions.Equal(none) || narrowed.ValidatedAtMs != testTimeMs {
 		t.Errorf("of the gateway's keys, the ended one is known: %t, and the narrowed one is %+v", revived, narrowed)
 	}
 	if bob, _ := r.account("bob"); bob.Status != tenancy.StatusSuspended {
@@ -332,7 +341,7 @@ func TestFork_KeepsWhatOtherCellsHaveReported(t *testing.T) {
 	news := command.Publication{Location: tenancy.Location{Tenant: id, Cell: 2, Epoch: 2}, RevisionMs: 1, Routes: []tenancy.Route{tenancy.RouteOfName("shop")}}
 	later.must(later.next(&command.PublishTenants{Publications: []command.Publication{news}, Facts: &command.Facts{Tenants: []command.TenantFacts{{Name: "shop", Revoked: revoked}}}}))
 	later.must(later.next(&command.MergeRecords{Records: []tenancy.Record{{Tenant: id, Facts: []tenancy.Fact{tenancy.NewHold(tenancy.FactSuspension, "east", 1)}}}}))
-	withdrawn := r.restoreBefore(later)
+	withdrawn := r.restoreBefore(t, later)
 	if holds, _ := withdrawn.LastHolds(id); len(holds) != 1 || withdrawn.Key(key, 1).RevokedAtMs == 0 {
 		t.Errorf("an import from the archive has the holds %+v, and the key %+v", holds, withdrawn.Key(key, 1))
 	}
@@ -360,7 +369,7 @@ func TestFork_RepeatsADeletionInAnotherCellOnlyIfItEndsALaterStay(t *testing.T) 
 	for _, id := range []tenancy.ID{left, returned, elsewhere} {
 		later.must(later.next(&command.PublishTenants{Publications: []command.Publication{{Location: tenancy.Location{Tenant: id, Cell: 2, Epoch: 2}, RevisionMs: 2}}}))
 	}
-	r.restoreBefore(later)
+	r.restoreBefore(t, later)
 	for id, want := range map[tenancy.ID]State{left: StateDeleted, returned: StatePlaced, elsewhere: StateDeleted} {
 		if got, err := r.m.Directory().Standing(id); err != nil || got.State != want {
 			t.Errorf("tenant %s has the state %d (%v), want %d", id, got.State, err, want)
@@ -375,7 +384,7 @@ func TestFork_KeepsTheLastSuspensionOfAnExtendedHubUntilItIsReadAgain(t *testing
 		for _, row := range []hivehub.UserRow{userRow("ann", 2, tenancy.StatusSuspended), userRow("bob", 2, tenancy.StatusSuspended), userRow("bob", 3, tenancy.StatusActive)} {
 			later.hub(hivehub.Change{Users: []hivehub.UserRow{row}})
 		}
-		r.restoreBefore(later)
+		r.restoreBefore(t, later)
 		for name, want := range map[string]tenancy.AccountStatus{"ann": tenancy.StatusSuspended, "bob": tenancy.StatusActive} {
 			if account, _ := r.account(name); account.Status != want {
 				t.Errorf("%s is %s, want %s", name, account.Status, want)
@@ -386,4 +395,34 @@ func TestFork_KeepsTheLastSuspensionOfAnExtendedHubUntilItIsReadAgain(t *testing
 			t.Errorf("after the hub's resumption, the tenant is %s", ann.Status)
 		}
 	})
+}
+
+func TestFork_KeepsASuspensionThatFollowsTheReturnOfADeletedUser(t *testing.T) {
+	r := newRig(t)
+	for version, status := range []tenancy.AccountStatus{tenancy.StatusActive, tenancy.StatusDeleted} {
+		r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("ann", uint64(1+version), status)}})
+	}
+	later, returned := r.future(t), hivehub.Change{Users: []hivehub.UserRow{userRow("ann", 3, tenancy.StatusActive)}}
+	later.hub(returned)
+	ann, _ := later.account("ann")
+	later.setStatus(ann.ID, tenancy.StatusSuspended)
+	r.restoreBefore(t, later)
+	r.hub(returned)
+	if ann, _ = r.account("ann"); ann.Status != tenancy.StatusSuspended {
+		t.Errorf("the tenant is %s", ann.Status)
+	}
+}
+
+func TestFork_KeepsTheStatusThatAnOlderCellHasReported(t *testing.T) {
+	r := newRigAt(t, vfs.NewMem(), command.LevelIdentities-1)
+	r.must(r.becomeCell(tenancy.HomeCell))
+	id := tenancy.IDFromNumber(100)
+	r.must(r.next(&command.PublishTenants{Publications: []command.Publication{{Location: tenancy.Location{Tenant: id, Cell: 2, Epoch: 1}, RevisionMs: 1, Routes: []tenancy.Route{tenancy.RouteOfName("shop")}}}}))
+	later := r.future(t)
+	later.must(later.next(&command.NoteStatuses{Statuses: []command.TenantStatus{{Tenant: id, Status: tenancy.StatusSuspended, Epoch: 1, RevisionMs: later.timeMs}}}))
+	withdrawn := r.restoreBefore(t, later)
+	holds, _ := withdrawn.LastHolds(id)
+	if record, err := r.m.Directory().Record(id); !record.Held(tenancy.FactSuspension) || len(holds) != 1 {
+		t.Errorf("the record is %+v (%v), and an import from the archive has the holds %+v", record, err, holds)
+	}
 }

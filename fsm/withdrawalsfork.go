@@ -120,7 +120,7 @@ func (b *hubBatch) repeatKeyVerdicts(w *Withdrawals) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(w.validated)) {
 		if _, known := b.state.hub.polls.keys.Get(id); known && w.validated[id] != nil {
-			b.applyValidatedKey(*w.validated[id], &unread)
+			b.storeValidatedKey(*w.validated[id])
 		} else {
 			b.forgetKey(id)
 		}

@@ -14,7 +14,7 @@ import (
 type laterState struct {
 	image   *Image
 	dir     string
-	machine *fsm.Offline
+	machine *fsm.LaterState
 }
 
 // apply applies the next entry. The image must not change any more.
@@ -37,7 +37,10 @@ func (l *laterState) begin() (err error) {
 	}
 	l.image.supervisor.Temporary(l.dir)
 	config.Dir = l.dir
-	l.machine, err = l.image.copyOf(l.image.Offline, config)
+	copied, err := l.image.copyOf(l.image.Offline, config)
+	if err == nil {
+		l.machine = fsm.NewLaterState(copied)
+	}
 	return err
 }
 
