@@ -14,6 +14,8 @@ import (
 const (
 	maxLoadQueueBytes = 32 << 20
 	maxLoadAttempts   = 4
+	// maxCatchUpRounds bounds how often a load takes the queued writes to replay them without the apply lock.
+	maxCatchUpRounds = 64
 )
 
 // errClosed says that the machine was closed.
@@ -137,8 +139,7 @@ func (r *GraphCache) findToLoad(at place) (*tenant, *database, error) {
 	return t, d, nil
 }
 
-// loadFor reads a database from a store snapshot while Apply continues, then replays the queued writes under the apply
-// lock.
+// loadFor reads a database from a store snapshot while Apply continues, then replays the writes that were queued meanwhile.
 func (r *GraphCache) loadFor(d *database, l *loading) (*version, error) {
 	for range maxLoadAttempts {
 		r.env.apply.Lock()
@@ -150,6 +151,9 @@ func (r *GraphCache) loadFor(d *database, l *loading) (*version, error) {
 		g, err := r.read(d, records, most)
 		err = errors.Join(err, view.Close())
 		r.env.apply.Lock()
+		if err = r.integrity.checkLoadError(d, err); err == nil {
+			g, err = r.catchUp(l, g)
+		}
 		if err != nil || !l.full {
 			defer r.env.apply.Unlock()
 			return r.finishLoad(d, l, g, err)
@@ -170,16 +174,40 @@ func (r *GraphCache) read(d *database, records graph.Reader, limit graph.ImageLi
 	return g, err
 }
 
-// finishLoad replays the writes queued during a load and publishes the resulting version. The caller holds apply.
+// catchUp replays the queued writes on a loaded version. The caller holds apply, which is released for all writes but the last one,
+// since a queue may take far longer than the log can wait.
+func (r *GraphCache) catchUp(l *loading, g *graph.Graph) (_ *graph.Graph, err error) {
+	for round := 0; err == nil && len(l.queue) > 1; round++ {
+		if round == maxCatchUpRounds {
+			l.overflow()
+			break
+		}
+		queue := l.queue
+		l.restart()
+		r.env.apply.Unlock()
+		g, err = replayWrites(g, queue, nil)
+		r.env.apply.Lock()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return replayWrites(g, l.queue, r.env.patience.renew())
+}
+
+func replayWrites(g *graph.Graph, writes []graph.Changes, pause func() error) (*graph.Graph, error) {
+	for _, changes := range writes {
+		out, err := graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: changes, Pause: pause})
+		if err != nil {
+			return nil, err
+		}
+		g = out.Graph
+	}
+	return g, nil
+}
+
+// finishLoad publishes the version that a load has reached. The caller holds apply.
 func (r *GraphCache) finishLoad(d *database, l *loading, g *graph.Graph, err error) (*version, error) {
 	d.loading = nil
-	err = r.integrity.checkLoadError(d, err)
-	for i := 0; err == nil && i < len(l.queue); i++ {
-		var out *graph.Output
-		if out, err = graph.Apply(graph.Input{Meta: g.Meta(), Graph: g, Changes: l.queue[i], Pause: r.env.patience.renew()}); err == nil {
-			g = out.Graph
-		}
-	}
 	v, err := r.checkLoaded(d, g, err)
 	if _, large := errors.AsType[*TooBigError](err); large && l.room > 0 {
 		err = errNoRoom
