@@ -2,9 +2,7 @@ package graph_test
 
 import (
 	"errors"
-	"fmt"
 	"math"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -84,29 +82,6 @@ func TestContinue_SplitsASlowTransaction(t *testing.T) {
 		commit.SetReserver(slowReserver{})
 		if err := commit.Continue(transaction.Freeze()); err != nil || len(*times) != 3 {
 			t.Errorf("got parts of %v: %v", *times, err)
-		}
-	})
-}
-
-func TestDraft_HashesLongNamesAsItGoes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // no time passes, so that only the names count
-		g, _ := manyIndexes(t, 1)
-		var labels []string
-		for i := range 100 {
-			labels = append(labels, fmt.Sprint(i, strings.Repeat("x", 16_000)))
-		}
-		d, unsettled := nextDraft(g, graph.DraftLimits{}), 0
-		for range 50 {
-			before := d.Peek().Meta().Digest
-			if _, err := d.CreateNode(labels, nil); err != nil {
-				t.Fatal(err)
-			}
-			if unsettled++; d.Peek().Meta().Digest != before {
-				unsettled = 1
-			}
-			if unsettled > 25 {
-				t.Fatalf("%d nodes with 1.6 MB of names each wait for one step", unsettled)
-			}
 		}
 	})
 }

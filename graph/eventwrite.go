@@ -125,7 +125,7 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 			if w.event = w.event[:0]; head.Sequence == 0 {
 				w.event = appendEventOrigin(w.event, &w.origin)
 			}
-			if err := w.reserve(len(w.before.propertiesOf(group.entity, id)) + len(w.after.propertiesOf(group.entity, id))); err != nil {
+			if err := w.reserve(w.before.textBytes(group.entity, id) + w.after.textBytes(group.entity, id)); err != nil {
 				return err
 			}
 			if w.encode(group, id); w.before.tooManyKeys || w.after.tooManyKeys {
@@ -208,6 +208,31 @@ func (s *eventSide) namesOf(entity EntityKind, id uint64) []string {
 	}
 	r, _ := s.relationshipAt(RelationshipID(id))
 	return []string{s.TypeName(r.Type)}
+}
+
+// textBytes returns the size of an entity with its names as text, and with the labels of a relationship's ends; 0 if it is missing.
+func (s *eventSide) textBytes(entity EntityKind, id uint64) int {
+	if !s.hasEntity(entity, id) {
+		return 0
+	}
+	properties := s.propertiesOf(entity, id)
+	size, scan := len(properties), scanProperties(properties)
+	for p, more := scan.next(); more; p, more = scan.next() {
+		size += len(s.PropertyKeyName(p.key))
+	}
+	if entity == NodeEntity {
+		return size + s.labelBytes(NodeID(id))
+	}
+	r, _ := s.relationshipAt(RelationshipID(id))
+	return size + s.labelBytes(r.Start) + s.labelBytes(r.End)
+}
+
+func (s *eventSide) labelBytes(id NodeID) (size int) {
+	labels := scanLabels(s.nodeRecord(id))
+	for l, more := labels.next(); more; l, more = labels.next() {
+		size += len(s.LabelName(l))
+	}
+	return size
 }
 
 // differentLabels returns the labels of a node, unless it is missing or has the same on the other side.

@@ -73,11 +73,13 @@ func (s *viewSync) step(recordBytes int) error {
 	s.unpacedBytes += minStepBytes + recordBytes + s.filter.comparedBytes + s.m.cost.visited*minStepBytes + int(s.m.cost.changed)
 	s.m.cost.visited, s.m.cost.changed = 0, 0
 	s.filter.comparedBytes = 0
-	if s.unpacedBytes < paceBytes {
+	s.m.watch.unhashedNames += 1 + recordBytes // a name takes at least a byte
+	hashingIsDue := s.m.watch.settlingIsDue(s.m.g)
+	if s.unpacedBytes < paceBytes && !hashingIsDue {
 		return nil
 	}
 	s.unpacedBytes = 0
-	if s.unsettled >= settleEvery {
+	if s.unsettled >= settleEvery || hashingIsDue {
 		s.unsettled = 0
 		if err := s.m.settle(); err != nil {
 			return err
@@ -127,7 +129,7 @@ func (s *viewSync) node(id NodeID) error {
 	if err != nil {
 		return err
 	}
-	return s.step(len(source))
+	return s.step(max(len(source), len(old)))
 }
 
 func (s *viewSync) showNode(id NodeID, source, old []byte) error {
@@ -253,10 +255,11 @@ func (s *viewSync) relationship(id RelationshipID) error {
 func (s *viewSync) finish() (*View, error) {
 	ids := s.relationships.cursor()
 	for id, more := ids.next(); more; id, more = ids.next() {
+		size := max(len(s.source.relationshipProperties(RelationshipID(id))), len(s.m.g.relationshipProperties(RelationshipID(id))))
 		if err := s.relationship(RelationshipID(id)); err != nil {
 			return nil, err
 		}
-		if err := s.step(len(s.source.relationshipProperties(RelationshipID(id)))); err != nil {
+		if err := s.step(size); err != nil {
 			return nil, err
 		}
 	}

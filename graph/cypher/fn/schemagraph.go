@@ -39,6 +39,9 @@ func YieldSchemaGraph(c *Context, found *describe.Description, counts SchemaGrap
 		byLabel[label.Name], nodes = id, append(nodes, value.Node(id))
 	}
 	for _, p := range found.Patterns {
+		if err := c.Charge(0); err != nil {
+			return err
+		}
 		from, known := byLabel[p.From]
 		to, both := byLabel[p.To]
 		if !known || !both {

@@ -95,7 +95,12 @@ func idText(entity value.Value) string {
 func (e *export) labelsOf(node value.Value) ([]string, error) {
 	labels := slices.Clone(e.scratch.Graph.LabelStrings(node.NodeID()))
 	slices.Sort(labels)
-	return labels, e.scratch.Charge(2 * grownBytes * len(labels))
+	const copies = 4 // quoted, joined, and twice within a clause
+	bytes := 0
+	for _, label := range labels {
+		bytes += 2*grownBytes + copies*len(label)
+	}
+	return labels, e.scratch.Charge(bytes)
 }
 
 func (j *jsonExport) value(v value.Value) {

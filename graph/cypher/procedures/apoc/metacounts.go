@@ -61,6 +61,9 @@ func survey(c *fn.Context, config value.Value) (*describe.Description, error) {
 	}
 	found, err := findPatterns(c)
 	for _, p := range found {
+		if err := c.Charge(0); err != nil {
+			return nil, err
+		}
 		if !labels.leavesOut(p.From) && !types.leavesOut(p.Type) && !labels.leavesOut(p.To) {
 			d.Patterns = append(d.Patterns, p)
 		}
