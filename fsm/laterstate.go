@@ -8,33 +8,59 @@ import (
 // LaterState is a copy of a restored state that applies the rest of the archive, for [Offline.WithdrawnBy].
 type LaterState struct {
 	*Offline
-	// formerNames has the names that tenants have taken before command.LevelIdentities, when no record kept them beyond the next rename.
-	formerNames map[tenancy.ID][]tenancy.Fact
+	// witnessed has the names and keys that tenants have got before command.LevelIdentities. No record kept those beyond a rename or a move.
+	witnessed map[tenancy.ID]tenancy.Record
 }
 
 // NewLaterState takes a copy of the restored state.
 func NewLaterState(copied *Offline) *LaterState {
-	return &LaterState{copied, map[tenancy.ID][]tenancy.Fact{}}
+	return &LaterState{copied, map[tenancy.ID]tenancy.Record{}}
 }
 
 // Replay applies the next entry.
 func (l *LaterState) Replay(entry *Entry) error {
-	keepsNames := l.FeatureLevel() >= command.LevelIdentities
-	if err := l.Offline.Replay(entry); err != nil || keepsNames {
+	hasRecords := l.FeatureLevel() >= command.LevelIdentities
+	if err := l.Offline.Replay(entry); err != nil || hasRecords {
 		return err
 	}
 	_, err := consult(l.Directory(), func(r *roster) bool {
 		for _, c := range CommandsOf(entry) {
-			for _, name := range namesAskedFor(c) { // the state says who has it, since the command may have been refused
-				holder := r.nameHolder(name)
-				if fact, has := r.facts(holder).Named(name); has {
-					l.formerNames[holder] = append(l.formerNames[holder], fact)
-				}
-			}
+			l.witness(r, c)
 		}
 		return true
 	})
 	return err
+}
+
+// witness notes what the state says of the names and keys that a command mentions. The command itself may have been refused.
+func (l *LaterState) witness(r *roster, c command.Command) {
+	note := func(id tenancy.ID, fact tenancy.Fact, keys ...tenancy.Route) {
+		l.witnessed[id] = tenancy.Record{Tenant: id, Facts: []tenancy.Fact{fact}, Keys: keys}.Merged(l.witnessed[id])
+	}
+	for _, name := range namesAskedFor(c) {
+		holder := r.nameHolder(name)
+		if fact, has := r.facts(holder).Named(name); has {
+			note(holder, fact)
+		}
+	}
+	for _, id := range keysChangedBy(c) {
+		if key, known := r.keys.Get(id); known && !key.Tenant.IsZero() && isLasting(key) {
+			note(key.Tenant, tenancy.KeyFact(key), tenancy.RouteOfKey(id))
+		}
+	}
+}
+
+func keysChangedBy(c command.Command) []string {
+	switch c := c.(type) {
+	case *command.CreateKey:
+		if c.Rotation != nil {
+			return []string{c.Record.ID, c.Rotation.KeyID}
+		}
+		return []string{c.Record.ID}
+	case *command.RevokeKey:
+		return []string{c.KeyID}
+	}
+	return nil
 }
 
 func namesAskedFor(c command.Command) (names []string) {
@@ -61,7 +87,5 @@ func namesAskedFor(c command.Command) (names []string) {
 
 // record returns all that the state knows or knew of a tenant.
 func (l *LaterState) record(r *roster, id tenancy.ID) tenancy.Record {
-	record := r.record(id)
-	record.Add(l.formerNames[id]...)
-	return record
+	return r.record(id).Merged(l.witnessed[id])
 }

@@ -88,7 +88,7 @@ func (o *Offline) WithdrawnBy(later *LaterState) (w Withdrawals, err error) {
 
 // recordedTenants returns the tenants that the cluster has served, or of which it knows a record, a status or a name, in their order.
 func (l *LaterState) recordedTenants() (ids []tenancy.ID, err error) {
-	d, ids := l.Directory(), slices.SortedFunc(maps.Keys(l.formerNames), tenancy.ID.Compare)
+	d, ids := l.Directory(), slices.SortedFunc(maps.Keys(l.witnessed), tenancy.ID.Compare)
 	for _, t := range d.machine.Registry().tenants.Values() {
 		if t.phase().Owns() && (!t.dropped() || tenancy.IdentityOf(t.account) != "") {
 			ids = append(ids, t.account.ID)

@@ -426,3 +426,27 @@ func TestFork_KeepsTheStatusThatAnOlderCellHasReported(t *testing.T) {
 		t.Errorf("the record is %+v (%v), and an import from the archive has the holds %+v", record, err, holds)
 	}
 }
+
+func TestFork_KnowsTheKeysThatHaveLeftAnOlderCluster(t *testing.T) {
+	r := newRigAt(t, vfs.NewMem(), command.LevelIdentities-1)
+	id := r.tenant("shop")
+	rotated, added, revoked := tenantKey(numberedKey(1), id), tenantKey(numberedKey(2), id), tenantKey(numberedKey(3), id)
+	r.must(r.next(&command.CreateKey{Record: rotated}))
+	const grace = 3_600_000
+	later := r.future(t)
+	later.must(later.next(&command.CreateKey{Record: added, Rotation: &command.Rotation{KeyID: rotated.ID, GraceMs: grace}}))
+	at := later.timeMs
+	for _, c := range []command.Command{&command.CreateKey{Record: revoked}, &command.RevokeKey{KeyID: revoked.ID}, &command.DeleteTenant{Tenant: id}} {
+		later.must(later.next(c))
+	}
+	withdrawn := r.restoreBefore(t, later)
+	if got := withdrawn.Key(rotated, later.timeMs); !got.Live(at+grace-1) || got.Live(at+grace) {
+		t.Errorf("in an import from the archive, the rotated key is %+v", got)
+	}
+	record, err := r.m.Directory().Record(id)
+	for _, key := range []tenancy.KeyRecord{added, revoked} {
+		if fact, known := record.Find(tenancy.FactKey, tenancy.RouteOfKey(key.ID)); !known || fact.Ended != (key.ID == revoked.ID) {
+			t.Errorf("the record has %+v of key %s (%v)", fact, key.ID, err)
+		}
+	}
+}
