@@ -53,7 +53,7 @@ func TestRestore_ToAMomentKeepsWhatALostCellHasReported(t *testing.T) {
 						t.Errorf("tenant %s is %s", account.Name, account.Status)
 					}
 				}
-				if want := []string{"suspended", "moved-on", "unnamed-" + ids["renamed"] + "-renamed", "kept"}; !slices.Equal(got, want) {
+				if want := []string{"suspended", "moved-on", "another", "kept"}; !slices.Equal(got, want) {
 					t.Errorf("the restored home has the tenants %q, want %q", got, want)
 				}
 			})
@@ -82,9 +82,12 @@ func TestRestore_ToAMomentRemembersTheNamesThatWereTakenLater(t *testing.T) {
 		time.Sleep(5 * time.Second)
 
 		directory := restoredAt(t, backup, archive, index).Directory()
-		for name, want := range map[string]bool{"passed-on": true, "second": true, "new": true, "deleted": false, "renamed": false, "unused": false} {
-			if last := succeeded(directory.LastUse(name)); last.Forgotten != want {
-				t.Errorf("the last use of %q is %+v", name, last)
+		for name, want := range map[string]fsm.NameUse{
+			"passed-on": {Tenant: tenancy.IDFromNumber(4)}, "new": {Tenant: tenancy.IDFromNumber(5)}, "second": {Forgotten: true},
+			"deleted": {Tenant: tenancy.IDFromNumber(2)}, "renamed": {Tenant: tenancy.IDFromNumber(3), Present: true}, "unused": {},
+		} {
+			if last := succeeded(directory.LastUse(name)); last != want {
+				t.Errorf("the last use of %q is %+v, want %+v", name, last, want)
 			}
 		}
 	})
