@@ -450,3 +450,28 @@ func TestFork_KnowsTheKeysThatHaveLeftAnOlderCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestFork_KeepsTheLastStatusOfALaterImport(t *testing.T) {
+	for _, resumed := range []bool{false, true} {
+		r := newRig(t)
+		r.must(r.becomeCell(tenancy.HomeCell))
+		account := tenancy.Account{ID: tenancy.IDFromNumber(100), Name: "late", Identity: tenancy.NewIdentity("foreign"), Status: tenancy.StatusActive, Plan: tenancy.PlanUnlimited, Limits: noLimits()}
+		hold := tenancy.NewHold(tenancy.FactSuspension, "abroad", 1)
+		later := r.future(t)
+		later.admitElsewhere(command.Admission{Account: account, Facts: []tenancy.Fact{hold}})
+		if resumed { // as the tenant's cell reports it
+			news := tenancy.Record{Tenant: account.ID, Facts: []tenancy.Fact{hold}}
+			news.End(tenancy.FactSuspension)
+			later.must(later.next(&command.MergeRecords{Records: []tenancy.Record{news}}))
+		}
+		withdrawn := r.restoreBefore(t, later)
+		holds, _ := withdrawn.LastHolds(account.ID)
+		record, err := r.m.Directory().Record(account.ID)
+		if resumed {
+			record.Add(hold) // as another import of that file does
+		}
+		if err != nil || record.Held(tenancy.FactSuspension) == resumed || (len(holds) == 0) != resumed {
+			t.Errorf("resumed: %t; got the record %+v (%v), and the holds %+v", resumed, record, err, holds)
+		}
+	}
+}
