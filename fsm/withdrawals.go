@@ -74,8 +74,15 @@ func (o *Offline) WithdrawnBy(later *LaterState) (w Withdrawals, err error) {
 	w.compareValidatedKeys(o.published.Load().hub.polls, later.published.Load().hub.polls)
 	failure, err := consult(o.Directory(), func(restored *roster) error {
 		_, err := consult(later.Directory(), func(now *roster) bool {
+			records := make(map[tenancy.ID]*tenancy.Record, len(ids))
 			for _, id := range ids {
-				w.compareTenant(restored, now, later.record(now, id))
+				records[id] = new(later.record(now, id))
+			}
+			for _, id := range ids {
+				takeBackFromHeirs(restored, now, records, id)
+			}
+			for _, id := range ids {
+				w.compareTenant(restored, now, *records[id])
 			}
 			w.dropKnownDeletions(restored)
 			w.compareKeys(restored, now)
