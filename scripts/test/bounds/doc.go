@@ -8,6 +8,8 @@
 //	clocks_test.go      processor time, without that of the garbage collector
 //	routes_test.go      the inputs of the routes; a tenant's route without one fails
 //	generated_test.go   the inputs of procedures and tools, from their signatures and schemas
+//	data_test.go        small requests about large data
+//	names_test.go       all clauses, functions, procedures, tools and routes on data with long names
 //	bolt_test.go        the messages of Bolt that carry values
 //	proportion_test.go  costs that must grow in proportion
 //

@@ -19,44 +19,71 @@ var largeArguments = [][2]string{
 	{"STRING", "text"}, {"LIST", "list"}, {"MAP", "map"}, {"INTEGER", "1000000000"}, {"FLOAT", "1e9"}, {"NUMBER", "1000000000"}, {"BOOLEAN", "true"},
 	{"NODE", "nodes[0]"}, {"RELATIONSHIP", "relationships(path)[0]"}, {"PATH", "path"}, {"DURATION", "duration('P1000Y')"}, {"VECTOR", "list"},
 	{"DATE", "date()"}, {"ZONED", "datetime()"}, {"LOCAL", "localdatetime()"}, {"POINT", "point({x: 1, y: 1})"}, {"ANY", "list"},
+	{"BYTES", "list"}, {"UUID", "uuid()"},
 }
 
 // largeLists are the lists with which each procedure is called.
 var largeLists = map[string]string{"nodes": "nodes", "names": "[i IN range(1, 10 * size(nodes)) | 'name' + i]"}
 
+// signature is a procedure or a function, with the types of its parameters.
+type signature struct {
+	name  string
+	types []string
+}
+
+// signatures lists what SHOW PROCEDURES or SHOW FUNCTIONS has.
+func (r *rig) signatures(kind string) (all []signature) {
+	var shown struct{ Rows [][2]json.RawMessage }
+	r.must(http.MethodPost, "/cypher", `{"query":"SHOW `+kind+` YIELD name, argumentDescription"}`, &shown)
+	for _, row := range shown.Rows {
+		var s signature
+		var parameters []struct{ Type string }
+		if err := cmp.Or(json.Unmarshal(row[0], &s.name), json.Unmarshal(row[1], &parameters)); err != nil {
+			r.t.Fatal(err)
+		}
+		for _, p := range parameters {
+			s.types = append(s.types, p.Type)
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// arguments returns the entry of largeArguments for each parameter.
+func (s signature) arguments(t *testing.T) (arguments []string) {
+	for _, typeName := range s.types {
+		at := slices.IndexFunc(largeArguments, func(a [2]string) bool { return strings.HasPrefix(typeName, a[0]) })
+		if at < 0 {
+			t.Fatalf("%s takes %s, which largeArguments lacks", s.name, typeName)
+		}
+		arguments = append(arguments, largeArguments[at][1])
+	}
+	return arguments
+}
+
 func TestProcedures_StayWithinBounds(t *testing.T) {
 	r := newRig(t)
-	var shown struct{ Rows [][2]json.RawMessage }
-	r.must(http.MethodPost, "/cypher", `{"query":"SHOW PROCEDURES YIELD name, argumentDescription"}`, &shown)
-	for _, row := range shown.Rows {
-		var name string
-		var parameters []struct{ Type string }
-		if err := cmp.Or(json.Unmarshal(row[0], &name), json.Unmarshal(row[1], &parameters)); err != nil {
-			t.Fatal(err)
-		}
-		var arguments []string
-		for _, p := range parameters {
-			at := slices.IndexFunc(largeArguments, func(a [2]string) bool { return strings.HasPrefix(p.Type, a[0]) })
-			if at < 0 {
-				t.Fatalf("%s takes %s, which largeArguments lacks", name, p.Type)
-			}
-			arguments = append(arguments, largeArguments[at][1])
-		}
-		if size.IsLong() || name == "db.cdc.query" || name == "apoc.meta.data" {
-			t.Run(name, func(t *testing.T) { r.attackProcedure(t, name, arguments) })
+	for _, s := range r.signatures("PROCEDURES") {
+		if arguments := s.arguments(t); size.IsLong() || s.name == "db.cdc.query" || s.name == "apoc.meta.data" {
+			t.Run(s.name, func(t *testing.T) { r.attackProcedure(t, s.name, arguments) })
 		}
 	}
+}
+
+// firstColumn returns the YIELD clause for a procedure's first column, or "" if it has none.
+func (r *rig) firstColumn(procedure string) string {
+	var columns struct{ Rows [][][]struct{ Name string } }
+	r.must(http.MethodPost, "/cypher", `{"query":"SHOW PROCEDURES YIELD name, returnDescription WHERE name = '`+procedure+`' RETURN returnDescription"}`, &columns)
+	if returned := columns.Rows[0][0]; len(returned) > 0 {
+		return " YIELD `" + returned[0].Name + "` AS result"
+	}
+	return ""
 }
 
 // attackProcedure calls a procedure in a statement that fails in the end, so that the next one finds the same graph.
 func (r *rig) attackProcedure(t *testing.T, name string, arguments []string) {
 	r.t = t
-	var columns struct{ Rows [][][]struct{ Name string } }
-	r.must(http.MethodPost, "/cypher", `{"query":"SHOW PROCEDURES YIELD name, returnDescription WHERE name = '`+name+`' RETURN returnDescription"}`, &columns)
-	yield := ""
-	if returned := columns.Rows[0][0]; len(returned) > 0 {
-		yield = " YIELD `" + returned[0].Name + "` AS result"
-	}
+	yield := r.firstColumn(name)
 	for _, list := range slices.Sorted(maps.Keys(largeLists)) {
 		given := map[string]string{"text": fmt.Sprintf("apoc.text.repeat('word ', %d)", 100*r.nodes), "list": largeLists[list], "map": "{}"}
 		values := slices.Clone(arguments)
@@ -154,6 +181,7 @@ var placeArguments = []string{"database", "scope", "bookmark", "cursor", "embedd
 type tool struct {
 	Name        string
 	InputSchema *schema
+	Annotations struct{ ReadOnlyHint bool }
 }
 
 func (t tool) call(arguments string) string {
