@@ -76,7 +76,7 @@ func (p backupCommands) withImage(ctx context.Context, o *sourceOptions, use fun
 	if !image.EntryTime.IsZero() {
 		p.printer().Note("replayed the log up to entry %d, stamped %s", image.Applied(), restore.Format(image.EntryTime))
 	} else if bounded {
-		p.printer().Note("the log adds nothing to the backup, which ends with entry %d", image.Applied())
+		p.printer().Note("the restored data is that of the backup, which ends with entry %d: the log has no later write up to that moment", image.Applied())
 	}
 	if err = use(image); err == nil && o.tellLoss && !bounded {
 		p.printer().Note("%s", lossOf(image))
