@@ -402,3 +402,20 @@ func testMergeAsksAboutFiles(_ *testing.T, w *world) {
 	w.want(w.ingest("merge&label=N", fmt.Sprintf(graph, "1")), 200)
 	wantIn(w, w.want(w.ingest("merge&label=N", fmt.Sprintf(graph, "")), 400), "--empty delete")
 }
+
+func TestIngest_MergeIsNotComparedWithWhatAScriptWillChange(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	const tickets = "id,role\n10,\n"
+	w.want(w.ingestFiles("", "issues.csv", "id,role\n10,admin\n"), 200)
+	rename := []string{"rename.cypher", "MATCH (n:Issue) SET n:Ticket REMOVE n:Issue;", "tickets.csv", tickets}
+	if got := w.ingestFiles("merge=id", rename...); got.Code != 400 || !strings.Contains(got.Body.String(), "--empty delete") {
+		t.Errorf("without options: %d %s", got.Code, got.Body)
+	}
+	if got := w.ingestFiles("merge=id", "schema.cypher", "CREATE INDEX FOR (t:Other) ON (t.x);", "others.csv", tickets); got.Code != 200 {
+		t.Errorf("after a script that changes no data: %d %s", got.Code, got.Body)
+	}
+	if got := w.ingestFiles("merge=id&empty=delete&old_links=keep", rename...); got.Code != 200 || !strings.Contains(got.Body.String(), `"merged":1`) {
+		t.Errorf("with options: %d %s", got.Code, got.Body)
+	}
+}

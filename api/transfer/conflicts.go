@@ -30,6 +30,8 @@ type conflicts struct {
 	rows   int          // in probes
 	bytes  int
 	first  [subjects]*record.Fault // conflict of each kind; nil for none
+	// afterScript says that a statement of the import will have changed the database, so its present state answers no question.
+	afterScript bool
 }
 
 // subject is what a query looks for.
@@ -43,6 +45,12 @@ const (
 	oldEnds                     // of a relationship with the row's key
 	subjects
 )
+
+// answers has, by subject, the options that make its query unnecessary.
+var answers = [subjects]string{
+	storedValues: "--empty keep or --empty delete", oldLinks: "--old-links keep or --old-links delete", lostKeys: keepLinks,
+	oldLabels: "--old-labels keep or --old-labels delete", oldEnds: keepLinks,
+}
 
 // probeShape is what the records of one query have in common.
 type probeShape struct {
@@ -112,6 +120,10 @@ func (k mergeKey) node(variable string) string {
 // add notes a record under the keys of its a, b and x, and asks the database once there are enough.
 func (c *conflicts) add(shape probeShape, keys [3]value.Value, s *suspect) error {
 	if c.first[shape.subject] != nil {
+		return nil
+	}
+	if c.afterScript {
+		c.report(shape.subject, s, "a script runs before this row, so the merge cannot be compared with the database: import the script first, or say %s", answers[shape.subject])
 		return nil
 	}
 	p := c.probes[shape]
@@ -226,7 +238,7 @@ func (c *conflicts) findValue(shape probeShape, p *probe) error {
 			keys = strings.TrimSuffix(keys, "null") + "x." + ast.QuoteName(shape.key)
 		}
 	}
-	const advice = "--empty keep or --empty delete"
+	advice := answers[storedValues]
 	rows, err := c.query(advice, fmt.Sprintf("%s WITH [%s, [k IN %s WHERE %s[k] <> '']] AS row WHERE row[3] <> [] RETURN collect(row)", match, keys, p.propertyList(), entity))
 	for _, row := range rows {
 		s := p.rows[[3]string{spelling(row[0]), spelling(row[1]), spelling(row[2])}]
@@ -240,7 +252,7 @@ func (c *conflicts) findValue(shape probeShape, p *probe) error {
 }
 
 func (c *conflicts) findLink(shape probeShape, p *probe) error {
-	advice := "--old-links keep or --old-links delete"
+	advice := answers[oldLinks]
 	if shape.endLabel == "" {
 		advice += ", which needs --label with a label that all nodes of the link's table have"
 	}
@@ -257,7 +269,7 @@ func (c *conflicts) findLink(shape probeShape, p *probe) error {
 }
 
 func (c *conflicts) findLabel(shape probeShape, p *probe) error {
-	const advice = "--old-labels keep or --old-labels delete"
+	advice := answers[oldLabels]
 	rows, err := c.query(advice, fmt.Sprintf("%s UNWIND labels(a) AS label RETURN collect([%s, label])", shape.match(p), shape.a.of("a")))
 	for _, row := range rows {
 		if s := p.rows[[3]string{spelling(row[0])}]; s != nil && !slices.Contains(s.row.Names, row[1].Str()) {

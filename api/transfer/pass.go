@@ -140,6 +140,9 @@ func (p *pass) take(r *record.Record) error {
 	if r.Kind == record.Node {
 		p.addNode(r)
 	}
+	if r.Kind == record.Statement && p.conflicts != nil {
+		p.conflicts.afterScript = true
+	}
 	if !merged {
 		return p.good(e)
 	}
