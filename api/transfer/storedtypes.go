@@ -42,7 +42,7 @@ func (im *Import) adoptTypes(ctx context.Context) error {
 	})
 }
 
-// folded is sheet.Fold of the name k.
+// folded is sheet.LettersAndDigits of the name k.
 const folded = `apoc.text.replace(toLower(k), '[^\\p{L}\\p{Nd}]', '')`
 
 // storedKinds asks again for the properties that a sample lacks, until there is no further entity with one of them.
@@ -75,7 +75,7 @@ func storedKinds(ctx context.Context, target Target, o source.Owner, wanted []st
 			}
 		}
 		wanted = slices.DeleteFunc(wanted, func(name string) bool {
-			return slices.ContainsFunc(found, func(pair [2]string) bool { return sheet.Fold(pair[0]) == sheet.Fold(name) })
+			return slices.ContainsFunc(found, func(pair [2]string) bool { return sheet.LettersAndDigits(pair[0]) == sheet.LettersAndDigits(name) })
 		})
 		if entities < typeSample || len(wanted) == before {
 			break

@@ -28,12 +28,23 @@ func FindHeader(rows []Shape) (header int) {
 	return max(0, slices.IndexFunc(rows, func(r Shape) bool { return !r.Comment }))
 }
 
-// Fold returns the letters and digits of a name in lower case, so that "Order ID" equals "order_id".
+// Fold returns a name in lower case, without the characters that only separate its words, so that "Order ID" equals "order_id". Any other
+// character is a part of the name: %ID is not id.
 func Fold(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || strings.ContainsRune("_-.", r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, name)
+}
+
+// LettersAndDigits returns those of a text in lower case. Texts that agree in them are similar enough for a question, but not the same.
+func LettersAndDigits(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)
 		}
 		return -1
-	}, name)
+	}, text)
 }

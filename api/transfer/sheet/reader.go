@@ -85,6 +85,8 @@ type Reader struct {
 	Unterminated bool
 	// Comments counts the comments; FirstComment is the line of the first.
 	Comments, FirstComment int
+	// Blanks counts the rows that have nothing but quotes, and FirstBlank is the line of the first. They may have meant empty texts.
+	Blanks, FirstBlank int
 
 	replaced string // the line of a header that Layout.Names replaces
 	layout   Layout
@@ -105,6 +107,9 @@ func (r *Reader) Next() ([]Cell, error) {
 			r.Comments, r.FirstComment = r.Comments+1, cmp.Or(r.FirstComment, r.Line)
 			continue
 		} else if err == nil && filled(r.cells) == 0 {
+			if slices.ContainsFunc(r.cells, func(c Cell) bool { return c.Quoted }) {
+				r.Blanks, r.FirstBlank = r.Blanks+1, cmp.Or(r.FirstBlank, r.Line)
+			}
 			continue
 		}
 		first := !r.begun

@@ -241,7 +241,7 @@ const numbering = "0123456789-_ ()"
 // stem returns the words of the file's name, without a number at its end.
 func (t roleFinder) stem() []string {
 	stem, _ := t.nameParts()
-	return strings.FieldsFunc(strings.TrimRight(norm.NFC.String(stem), numbering), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return strings.FieldsFunc(strings.TrimRight(norm.NFC.String(stem), numbering), func(r rune) bool { return !unicode.In(r, unicode.Letter, unicode.Digit, unicode.Mark) })
 }
 
 // words returns the stem with capitals, and in the singular.

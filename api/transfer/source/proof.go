@@ -16,8 +16,8 @@ import (
 // shows that, and the user is asked about any other.
 
 var (
-	// noValue matches the words that may stand among numbers. It only causes a question.
-	noValue = regexp.MustCompile(`(?i)^([^\pL_].*|nat|undefined|n[./]?[ad]\.?|nil|null|none|unknown|missing|tb[ad])$`)
+	// noValue matches the words and codes that may stand among numbers. It only causes a question.
+	noValue = regexp.MustCompile(`(?i)^([^\pL_].*|.*\d.*|nat|undefined|n[./]?[ad]\.?|nil|null|none|unknown|missing|tb[ad])$`)
 	year    = regexp.MustCompile(`^(?:19|20)\d\d$`)
 )
 

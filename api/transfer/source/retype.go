@@ -267,7 +267,8 @@ func (p *Plan) adoptTypesOfEnds(stored func(Owner, []string) (map[string][]value
 // checkSpelling refuses to merge a column beside a stored property that differs from it only in letter case or signs.
 func (m member) checkSpelling(stored map[string][]value.Kind) error {
 	for _, name := range slices.Sorted(maps.Keys(stored)) {
-		if m.t.plan.Merge && !m.renamed && stored[m.property] == nil && sheet.Fold(name) == sheet.Fold(m.property) && m.t.column(name) == m.column {
+		isSimilar := sheet.LettersAndDigits(name) == sheet.LettersAndDigits(m.property) && sheet.LettersAndDigits(name) != ""
+		if m.t.plan.Merge && !m.renamed && stored[m.property] == nil && isSimilar && cmp.Or(m.t.column(name), m.column) == m.column {
 			return fmt.Errorf("the database has the property %s, and %s would be another: say --column %[2]s:auto:%[1]s, or --column %[2]s:auto:%[2]s to have both", name, m.property)
 		}
 	}

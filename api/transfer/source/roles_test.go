@@ -75,3 +75,21 @@ func TestTable_StopsWhereANameIsInDoubt(t *testing.T) {
 		one("shop.orders.csv", "id\n1\n", "", "--label shop.orders.csv=LABEL"),
 	)
 }
+
+func TestTable_NamesKeepTheirSymbolsAndMarks(t *testing.T) {
+	checkAll(t,
+		one("ข่าว.csv", "id\n1\n", "merge=id", "[ข่าว]1"),
+		one("किला.csv", "id\n1\n", "merge=id", "[किला]1"),
+		one("hits.csv", "gene,%ID\nTP53,99\n", "header-line=1", "[Hit] %ID:long=99"),
+		one("hits.csv", "gene,%ID\nTP53,99\n", "header-line=1&merge=id", "refused"),
+		reading{[]string{"eu.csv", "id,price €\n1,9.5\n", "usa.csv", "id,price $\n2,11.5\n"}, "column=price €:double", []string{"price €:double=9.5", "price $:double=11.5"}},
+		one("orders.csv", "Order-ID,n\n7,1\n", "id=orderID", "[Order]7"),
+	)
+}
+
+func TestTable_LosesNoRowSilently(t *testing.T) {
+	checkAll(t,
+		one("tags.csv", "tag,n\n\"x\",1\n\"\",\n\"y\",3\n", "", "left out: 1 rows whose cells are all empty, from line 3 on"),
+		one("cities.csv", "London,SW1A\nBerlin,10115\nParis,75001\n", "", "refused", "--header-line"),
+	)
+}

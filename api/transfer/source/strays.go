@@ -134,7 +134,7 @@ func findTotals(cells []sheet.Cell, key *column) (found int, alone bool) {
 		}
 		for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
 			if slices.ContainsFunc(totals, func(total string) bool { return len(total) == len(word) && strings.EqualFold(total, word) }) {
-				if slices.Contains(totals, sheet.Fold(cell.Text)) {
+				if slices.Contains(totals, sheet.LettersAndDigits(cell.Text)) {
 					return at, true
 				}
 				found = at
