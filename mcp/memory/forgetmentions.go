@@ -29,8 +29,11 @@ func (f *forgetting) ask(m Memory) (Forgotten, error) {
 	if len(shown) < len(all) {
 		question += `. To see more of them, pass "preview": true with a higher "limit" or an "offset"`
 	}
-	return Forgotten{}, apierror.New(apierror.BadRequest, "%s. Nothing was changed.\n%s", question, strings.Join(shown, "\n"))
+	return Forgotten{}, apierror.New(apierror.BadRequest, "%s. Nothing was changed.\n%s", question, strings.Join(each(shown, withoutLineEnds.Replace), "\n"))
 }
+
+// withoutLineEnds keeps a text from looking like several entries of a list.
+var withoutLineEnds = strings.NewReplacer("\n", `\n`, "\r", `\r`)
 
 // considerEntity treats the fields of another entity like its facts, if the tools have written them. It lists one that has a name elsewhere.
 func (f *forgetting) considerEntity(e *entity) {
@@ -41,8 +44,8 @@ func (f *forgetting) considerEntity(e *entity) {
 	extras := f.extras(e)
 	for _, name := range slices.Sorted(maps.Keys(extras)) {
 		text := name + ": " + strings.Join(textsOf(extras[name]), "\x00")
-		mentioned := f.mentions.in(text)
-		if !mentioned && !f.mentions.partlyIn(text) && !f.unknown.in(text) {
+		mentioned, partly := f.mentions.find(text)
+		if !mentioned && !partly && !f.unknown.in(text) {
 			continue
 		}
 		id := fmt.Sprintf("p%d-%x", e.id, crc32.ChecksumIEEE([]byte(name)))
@@ -75,7 +78,8 @@ func (f *forgetting) considerEntity(e *entity) {
 func (f *forgetting) considerMention(c *fact) bool {
 	text := c.content()
 	_, listed := f.chosen[c.handle()]
-	inText, hasSources := f.mentions.in(text), !f.narrows() && !c.added.external
+	inText, partly := f.mentions.find(text)
+	hasSources := !f.narrows() && !c.added.external
 	var certain, doubtful []*string
 	if hasSources {
 		certain, doubtful = f.sourcesWithNames(c, func(source string) bool { return f.mentions.in(source) || listed && f.unknown.in(source) })
@@ -87,7 +91,7 @@ func (f *forgetting) considerMention(c *fact) bool {
 		line += fmt.Sprintf(" (the fact would stay, and lose only its source %q)", shorten(*doubtful[0], maxLine))
 	}
 	mentioned := inText || len(doubtful) > 0
-	resembles := mentioned || f.mentions.partlyIn(text) || f.unknown.in(text) || hasSources && f.unknown.in(c.sources())
+	resembles := mentioned || partly || f.unknown.in(text) || hasSources && f.unknown.in(c.sources())
 	if listed && resembles {
 		f.chosen[c.handle()] = true
 	}

@@ -49,14 +49,22 @@ var separator = regexp.MustCompile(`\pS|\\[bfnrt]|\\u(00[01]|202)[0-9a-f]`)
 
 // in reports whether a text contains one of the names, also within a longer word.
 func (m *mentions) in(text string) bool {
+	whole, _ := m.find(text)
+	return whole
+}
+
+// find is in, and also reports whether a word of the text at least begins like a word of one of the names. Folding the text takes
+// nearly all the time of a deletion, so both answers come from one call.
+func (m *mentions) find(text string) (whole, partly bool) {
 	if len(m.names) == 0 {
-		return false
+		return false, false
 	}
 	plain := searchable(text)
+	partly = m.anyIn(m.roots, each(plain, func(plain string) string { return " " + plain }))
 	if strings.ContainsFunc(text, func(r rune) bool { return r == '\\' || unicode.IsSymbol(r) }) {
 		plain = append(plain, searchable(separator.ReplaceAllString(text, " "))...)
 	}
-	return slices.ContainsFunc(plain, m.dividedIn) || m.anyIn(m.names, append(plain, text))
+	return slices.ContainsFunc(plain, m.dividedIn) || m.anyIn(m.names, append(plain, text)), partly
 }
 
 // dividedIn reports whether a folded text has a name with other spaces: IBM in "i b m". A short name must fill whole words or lie within one, unless its script has no spaces.
@@ -108,11 +116,6 @@ func (m *mentions) excerpt(text string) string {
 	return ""
 }
 
-// partlyIn reports whether a word of a text begins like a word of one of the names.
-func (m *mentions) partlyIn(text string) bool {
-	return len(m.roots) > 0 && m.anyIn(m.roots, each(searchable(text), func(plain string) string { return " " + plain }))
-}
-
 func (m *mentions) anyIn(parts, texts []string) bool {
 	for _, text := range texts {
 		if slices.ContainsFunc(parts, func(part string) bool { return m.step() && strings.Contains(text, part) }) {
@@ -128,7 +131,7 @@ func searchable(text string) []string {
 		return []string{folded(text)}
 	}
 	text = caseless(text)
-	return slices.Compact([]string{folded(text), folded(spellUmlauts.Replace(text))})
+	return each(slices.Compact([]string{text, spellUmlauts.Replace(text)}), folded)
 }
 
 // tatweel stretches an Arabic word, and nukta is a dot of Devanagari that writers often leave out.

@@ -119,6 +119,9 @@ func (g *merger) takeValues(e *entity) error {
 		case name == "embedding":
 			if own[name].IsNull() {
 				r.set[name] = values[name]
+			} else if valueFingerprint(own[name]) != valueFingerprint(values[name]) && !g.isMarked(e) && !g.finder().isMemorys("the embedding of "+shorten(e.name, maxLine)) {
+				return apierror.New(apierror.BadRequest, "The merge would drop the embedding of %s, which the memory's tools did not write. "+
+					"Remove it with Cypher first. Nothing was changed", shorten(e.name, maxLine))
 			}
 		case own[name].IsNull() && isField:
 			r.set[name], r.newFields = values[name], append(r.newFields, name)

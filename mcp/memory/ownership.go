@@ -144,8 +144,9 @@ func (v additionFinder) additionsToEntity(e *entity) []string {
 		}
 		return v.isAbout(x, labelFact) || v.isAbout(x, labelEntry)
 	})
-	// The tools of every release give an entity a list of observations.
-	if !v.isMarked(e) && !e.mentioned && (v.writer == ByApplication || v.property(e.id, "observations").IsNull()) && !v.isMemorys("the entity "+shorten(e.name, maxLine)) {
+	// The tools of every release give an entity a list of observations, but they also add one to an application's node.
+	isDoubtful := v.writer == ByApplication || v.property(e.id, "observations").IsNull() || !v.property(e.id, "embedding").IsNull()
+	if !v.isMarked(e) && !e.mentioned && isDoubtful && !v.isMemorys("the entity "+shorten(e.name, maxLine)) {
 		found = append(found, "the node")
 	}
 	return found
