@@ -16,6 +16,9 @@ type History struct {
 	Root string
 	// Term is the Raft term of the fork. Writes since then have later ones.
 	Term uint64
+	// OutdatedTerm is the Term of the last restore, or of the first recovery if there was no restore. Since then the cluster may have
+	// served outdated copies of tenants, so the writes of later terms may exist nowhere else.
+	OutdatedTerm uint64
 	// FirstTenant and FirstEpoch are above the tenant numbers and the epochs of moves that the lost history has given out.
 	FirstTenant, FirstEpoch uint64
 	// RevisionMs is the Time.RevisionMs of the state from which a cell was restored; 0 if an earlier release has restored it.
@@ -35,8 +38,10 @@ const leastSkipped, skipEveryMs, mostSkipped = 10_000, 10, 1 << 38
 
 const forkFields = 4
 
-// The revision has a record of its own, which earlier releases ignore.
-var forkSuffix, forkRevisionSuffix = []byte("history"), []byte("history-revision")
+// The revision and OutdatedTerm have records of their own, which earlier releases ignore.
+var forkSuffix, forkRevisionSuffix, forkOutdatedSuffix = []byte("history"), []byte("history-revision"), []byte("history-outdated")
+
+func (h *History) outdatedField(f *fields.Codec) { f.Uint(&h.OutdatedTerm) }
 
 func (h *History) revisionField(f *fields.Codec) { f.Int(&h.RevisionMs) }
 
@@ -48,7 +53,7 @@ func (h *History) fields(f *fields.Codec) {
 }
 
 // beginHistory is the part of a fork that lets cells be reconciled with the cluster, also if it was not their home yet.
-func (b *clusterBatch) beginHistory(nowMs int64) {
+func (b *clusterBatch) beginHistory(nowMs int64, fromBackup bool) {
 	clock, h := &b.state.clock, &b.state.cluster.history
 	if nowMs > 0 && b.state.cells.Self <= tenancy.HomeCell {
 		next := clock.nextTenant + leastSkipped + uint64(min(max(0, nowMs-clock.settledMs())/skipEveryMs, mostSkipped))
@@ -56,11 +61,17 @@ func (b *clusterBatch) beginHistory(nowMs int64) {
 	}
 	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
 	b.records.System().Set(store.Cluster, forkSuffix, encodeSystemRecord(forkFields, h.fields))
+	if fromBackup || h.OutdatedTerm == 0 {
+		h.OutdatedTerm = h.Term
+	}
+	b.records.System().Set(store.Cluster, forkOutdatedSuffix, encodeSystemRecord(1, h.outdatedField))
 }
 
 func (st *state) loadHistory(sys store.System) error {
 	h := &st.cluster.history
-	return cmp.Or(loadSystemRecords(sys, forkSuffix, forkFields, h.fields), loadSystemRecords(sys, forkRevisionSuffix, 1, h.revisionField))
+	err := loadSystemRecords(sys, forkSuffix, forkFields, h.fields)
+	h.OutdatedTerm = h.Term // earlier releases did not tell a recovery from a restore
+	return cmp.Or(err, loadSystemRecords(sys, forkRevisionSuffix, 1, h.revisionField), loadSystemRecords(sys, forkOutdatedSuffix, 1, h.outdatedField))
 }
 
 // WrittenAfter reports whether any database of a tenant was written, or has arrived, after a term.
@@ -85,7 +96,7 @@ func (b *clusterBatch) fork(f Fork) {
 	if f.Standalone && b.state.cells.Member() {
 		b.cells.leaveService()
 	}
-	b.beginHistory(f.NowMs)
+	b.beginHistory(f.NowMs, f.ClusterID != b.state.cluster.id)
 	b.pauseAfterFork()
 	b.cells.unconfirm()
 	// All nodes of the new history begin with this state, so it can be raised outside the log. That follows unconfirm, so that the

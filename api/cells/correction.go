@@ -39,6 +39,8 @@ type copyState struct {
 	self tenancy.CellID
 	// restored says that the copy is as a restore has left it, and is not served.
 	restored bool
+	// unsaved says that the copy was written between an earlier restore or recovery and the last one.
+	unsaved bool
 	// revived says that the cell is unconfirmed, and has the tenant's data.
 	revived bool
 	// tombstone says that the tenant was deleted here.
@@ -85,7 +87,7 @@ func (c copyState) correction(p placement) correction {
 	// From here on, the directory knows a later owner.
 	case c.ownerRemoved:
 		return diverge
-	case c.restored, p.At.Cell == c.self: // nothing is lost: the copy was not written, or stays here
+	case c.restored && !c.unsaved, p.At.Cell == c.self: // nothing is lost: the copy was not written, or stays here
 		return relocate
 	}
 	return diverge

@@ -170,6 +170,7 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	c.Ownership, _ = registry.Residence(id)
 	// The restores in old data have noted no term.
 	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
+	c.unsaved = history.Term != 0 && registry.WrittenAfter(id, history.OutdatedTerm)
 	if cells.Unconfirmed && c.Phase.Owns() && p.At.Cell == c.self {
 		if p.At, err = m.askTarget(ctx, p); err != nil {
 			return err
@@ -222,6 +223,9 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	if incomplete && err == nil {
 		return m.discardIncomplete(ctx, id, p.deleted())
 	}
+	if c.Phase == tenancy.PhaseDiverged { // only the operator discards a copy that has been kept
+		return err
+	}
 	emptied := c.tombstone && c.correction(p) == vacate
 	if (p.deleted() || p.Held || c.ownerRemoved || c.predates(p)) && !p.Superseded && !emptied { // the operator may have restored the cell to get it back
 		return err
@@ -244,7 +248,7 @@ func (m *member) askTarget(ctx context.Context, p placement) (tenancy.Location, 
 // discardUnwritten deletes a diverged copy that has nothing but what its backup has.
 func (m *member) discardUnwritten(ctx context.Context, id tenancy.ID) error {
 	registry := m.Machine.Registry()
-	if residence, _ := registry.Residence(id); residence.Phase == tenancy.PhaseDiverged && !registry.WrittenAfter(id, m.Machine.History().Term) {
+	if residence, _ := registry.Residence(id); residence.Phase == tenancy.PhaseDiverged && !registry.WrittenAfter(id, m.Machine.History().OutdatedTerm) {
 		return m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
 	}
 	return nil
