@@ -107,6 +107,8 @@ func (r *roster) amend(a command.Admission, nowMs int64) (*command.Admission, er
 	id := a.Account.ID
 	if name := r.presentName(id); a.KeepsName && name != "" {
 		a.Account.Name = name
+	} else if own := withoutSubstitute(id, a.Account.Name); a.KeepsName && a.Account.Name == DeletedName(id, own) { // the export of a fenced copy
+		a.Account.Name = own
 	}
 	keys := make([]tenancy.KeyRecord, 0, len(a.Keys))
 	for _, key := range a.Keys {

@@ -258,6 +258,9 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 		status, err := readStatus(b.records.System().System, news.Tenant)
 		b.must(err)
 		b.retirePredecessor(status.Predecessor, news.Tenant)
+		if news.Cell != b.state.cells.Self && b.mayBeStandIn(b.readRecord(news.Tenant)) {
+			b.recordDeletion(news.Tenant)
+		}
 	}
 	// In a restored home, a tenant of the backup may have had a route when another one first published it.
 	again := b.state.cells.Unconfirmed && b.atLevel(command.LevelKeyOrigins)

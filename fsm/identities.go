@@ -239,10 +239,12 @@ func (d Directory) Find(account *tenancy.Account) (Standing, error) {
 
 // HasElder reports whether a cell has a tenant's identity under an earlier id, which a restored home had forgotten.
 func (d Directory) HasElder(id tenancy.ID) (bool, error) {
-	return consult(d, func(r *roster) bool {
-		return slices.ContainsFunc(r.storedIDs(r.storedRecord(id).Identity), func(other tenancy.ID) bool {
-			return other.Compare(id) < 0 && r.standing(other).State == StatePlaced
-		})
+	return consult(d, func(r *roster) bool { return r.hasElder(id) })
+}
+
+func (r *roster) hasElder(id tenancy.ID) bool {
+	return slices.ContainsFunc(r.storedIDs(r.storedRecord(id).Identity), func(other tenancy.ID) bool {
+		return other.Compare(id) < 0 && r.standing(other).State == StatePlaced
 	})
 }
 

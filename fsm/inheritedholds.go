@@ -28,7 +28,8 @@ func (b *importBatch) inheritedHolds(a *command.Admission, keys []tenancy.Route)
 	}
 	identity := tenancy.IdentityOf(&a.Account)
 	for _, other := range slices.Concat(r.storedIDs(identity), r.TenantsWith(identity)) {
-		if other.Compare(id) > 0 { // a later tenant of the same HiveHub user
+		suspendedSince := func(hold tenancy.Fact) bool { return hold.AtMs > a.Account.CreatedAtMs }
+		if other.Compare(id) > 0 || slices.ContainsFunc(r.facts(other).Holds(), suspendedSince) { // it has inherited any earlier suspension
 			others = append(others, other)
 		}
 	}
@@ -47,14 +48,31 @@ func (b *importBatch) inheritedHolds(a *command.Admission, keys []tenancy.Route)
 	}
 	slices.SortFunc(others, tenancy.ID.Compare)
 	for _, other := range slices.Compact(others) {
-		for _, hold := range r.facts(other).Holds() {
-			if other != id && hold.Kind == tenancy.FactSuspension {
-				holds = append(holds, tenancy.NewHold(hold.Kind, fmt.Sprint(other, hold.ID, hold.Epoch, hold.AtMs), hold.AtMs))
+		for _, hold := range operatorHolds(r.facts(other)) {
+			if inherited := inheritHold(other, hold); other != id {
+				inherited.Ended = hold.Kind == tenancy.FactDeletion // an import is the decision to undo a deletion
+				holds = append(holds, inherited)
 			}
 		}
 	}
 	b.must(r.err)
 	return holds
+}
+
+// operatorHolds returns the lasting suspensions and deletions of a record that an operator has begun.
+func operatorHolds(record tenancy.Record) []tenancy.Fact {
+	return slices.DeleteFunc(slices.Clone(record.Facts), func(f tenancy.Fact) bool {
+		return f.Ended || f.Kind != tenancy.FactSuspension && f.Kind != tenancy.FactDeletion
+	})
+}
+
+// inheritHold returns the hold that a tenant gets for one of another tenant of its customer. It is the same each time, so a resumption
+// ends it for good. A deletion becomes a suspension: the operator may have meant to end the customer's access, or only to remove a stand-in.
+func inheritHold(from tenancy.ID, hold tenancy.Fact) tenancy.Fact {
+	if hold.Kind == tenancy.FactDeletion {
+		hold.Kind = tenancy.FactSuspension
+	}
+	return tenancy.NewHold(hold.Kind, fmt.Sprint(from, hold.ID, hold.Epoch, hold.AtMs), hold.AtMs)
 }
 
 // successors returns the tenants that release 0.23.0 has put in a lost tenant's place, in turn.

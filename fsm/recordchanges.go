@@ -73,12 +73,19 @@ func (b *cellBatch) recordHubStatus(record tenancy.Record, status tenancy.Accoun
 }
 
 // recordDeletion precedes the deletion of a tenant. A restored home adds a hold, since its copy may be an outdated one.
-func (b *tenantBatch) recordDeletion(id tenancy.ID) {
+func (b *batchContext) recordDeletion(id tenancy.ID) {
 	record, history := b.readRecord(id), &b.state.cluster.history
-	if b.state.cells.Self <= tenancy.HomeCell && b.term > history.Term && id.Number() < history.FirstTenant {
+	if b.state.cells.Self <= tenancy.HomeCell && b.term > history.Term && (id.Number() < history.FirstTenant || b.mayBeStandIn(record)) {
 		b.beginHold(&record, b.newHold(tenancy.FactDeletion, 0))
 	}
 	b.putRecord(record)
+}
+
+// mayBeStandIn reports whether a restored home has imported a tenant, whose identity a forgotten cell may have under an earlier id.
+// HiveHub's users need no hold, since every cell learns of their deletion from the hub.
+func (b *batchContext) mayBeStandIn(record tenancy.Record) bool {
+	first := b.state.cluster.history.FirstTenant
+	return first != 0 && record.Tenant.Number() >= first && record.Admission().AtMs != 0 && !readRoster(b, func(r *roster) bool { return r.hasElder(record.Tenant) })
 }
 
 // settlement is what a tenant's account must become.

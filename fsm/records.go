@@ -124,7 +124,8 @@ func (d Directory) Verdict(id tenancy.ID) (tenancy.Record, error) {
 	return consult(d, func(r *roster) tenancy.Record { return r.verdict(id) })
 }
 
-// verdict ends a name that another tenant has taken later, and adds HiveHub's ended keys of the user's other tenants.
+// verdict ends a name that another tenant has taken later. From the other tenants of its identity it adds HiveHub's ended keys, and
+// the holds of the later ones, which a restored home has made because it had forgotten this tenant.
 func (r *roster) verdict(id tenancy.ID) tenancy.Record {
 	record := r.record(id)
 	if name, named := record.Name(); named && !r.stands(&record, name) {
@@ -135,7 +136,13 @@ func (r *roster) verdict(id tenancy.ID) tenancy.Record {
 		if other == id {
 			continue
 		}
-		for _, fact := range r.record(other).Facts {
+		theirs := r.record(other)
+		for _, hold := range operatorHolds(theirs) {
+			if other.Compare(id) > 0 {
+				record.Add(inheritHold(other, hold))
+			}
+		}
+		for _, fact := range theirs.Facts {
 			if fact.Key = ""; fact.Kind == tenancy.FactKey && fact.Name != "" && fact.Ended {
 				record.Add(fact)
 			}

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/hivellm/nexus/tenancy"
@@ -37,11 +36,10 @@ func takeBackFromHeirs(restored, later *roster, records map[tenancy.ID]*tenancy.
 	}
 	record, last := records[id], heirs[len(heirs)-1]
 	for _, hold := range records[last].Holds() {
-		record.Add(tenancy.NewHold(hold.Kind, fmt.Sprint(last, hold.ID, hold.Epoch, hold.AtMs), hold.AtMs))
+		record.Add(inheritHold(last, hold))
 	}
-	// The operator may have deleted the heir to end the customer's access, or because the import was wrong. A suspension loses nothing.
 	if later.standing(last).State == StateDeleted {
-		record.Add(tenancy.NewHold(tenancy.FactSuspension, fmt.Sprint(last, " deleted"), later.nowMs))
+		record.Add(inheritHold(last, tenancy.Fact{Kind: tenancy.FactDeletion, AtMs: later.nowMs}))
 	}
 	for _, heir := range heirs {
 		if !restored.standing(heir).Exists() {
