@@ -188,7 +188,7 @@ func (r *result) await() error {
 
 // take handles a request that came while the query runs.
 func (r *result) take(m message) error {
-	defer r.load.AwaitClient()()
+	defer r.load.ServeClient()()
 	s := r.session
 	switch tag := m.tag(); {
 	case m.err == nil && (tag == tagPull || tag == tagDiscard):

@@ -203,6 +203,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		if !principal.Tenant().IsZero() {
 			request.writer = tenantWriter{request.response.Writer, s.service, principal.Tenant()}
 			request.response.Writer = &request.writer
+			request.load.SendsTo(&request.writer)
 			request.response.Before(request.beginResponse)
 			defer s.countTraffic(principal, request)
 			// The load keeps the client's context: it also paces the response to a write that has been applied.

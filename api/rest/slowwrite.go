@@ -33,7 +33,7 @@ func (w *tenantWriter) writeLarge(p []byte) (n int, err error) {
 		mu.Lock()
 		defer mu.Unlock()
 		if writing {
-			_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now()) // fails only if Write does
+			_ = w.SetWriteDeadline(time.Now()) // fails only if Write does
 		}
 	}
 	w.service.Retain(w.tenant, abort).CountWhileSlow(len(p), func() { n, err = w.ResponseWriter.Write(p) })
@@ -41,6 +41,11 @@ func (w *tenantWriter) writeLarge(p []byte) (n int, err error) {
 	defer mu.Unlock()
 	writing = false
 	return n, err
+}
+
+// SetWriteDeadline implements running.Connection.
+func (w *tenantWriter) SetWriteDeadline(deadline time.Time) error {
+	return http.NewResponseController(w.ResponseWriter).SetWriteDeadline(deadline)
 }
 
 // Unwrap is for http.ResponseController.

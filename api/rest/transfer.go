@@ -56,7 +56,7 @@ func describeExport() openapi.Operation {
 
 // transfer reads what all routes of this file have in common.
 func (c *call) transfer() bulk.Transfer {
-	return bulk.Transfer{Principal: c.principal, Database: c.database(), IdempotencyKey: c.idempotencyKey(), Charge: &c.charge}
+	return bulk.Transfer{Principal: c.principal, Database: c.database(), IdempotencyKey: c.idempotencyKey(), Charge: &c.charge, Request: c.load}
 }
 
 // parsed reads a query parameter into a variable, which an absent one leaves as it is.

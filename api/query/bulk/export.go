@@ -52,7 +52,7 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 			receiver.SetCursor(changes.FormatCursor(capture.End))
 		}
 	}
-	client := &yieldingWriter{out: out, query: q}
+	client := &yieldingWriter{out: out, query: q, request: t.Request}
 	items, err := what.Write(ctx, client, pinned.Graph, func(memoryBytes int64) error { return q.Pace(0, memoryBytes) })
 	if err == nil || apierror.CodeOf(err) == apierror.QueryLimitExceeded {
 		x.gate.CountWork(p, items, 0)
@@ -65,12 +65,14 @@ type cursorReceiver interface{ SetCursor(string) }
 
 // yieldingWriter gives up the query's time slice during each write, which may block on the client.
 type yieldingWriter struct {
-	out   io.Writer
-	query *running.Query
+	out     io.Writer
+	query   *running.Query
+	request *running.Load
 }
 
 // Write implements io.Writer.
 func (w *yieldingWriter) Write(p []byte) (int, error) {
 	w.query.Over()
+	defer w.request.WatchWrite(w.query)()
 	return w.out.Write(p)
 }

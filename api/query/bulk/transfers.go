@@ -19,6 +19,8 @@ type Transfer struct {
 	Database       string
 	IdempotencyKey string
 	Charge         *admission.Charge
+	// Request is the account of the request; nil for none.
+	Request *running.Load
 
 	since  uint64 // the applied index at which an import that this node parses began
 	number uint32 // random; it tells such an import from others

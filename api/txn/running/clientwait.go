@@ -1,6 +1,7 @@
 package running
 
 import (
+	"context"
 	"slices"
 	"time"
 )
@@ -31,8 +32,58 @@ func (l *Load) Deliver(q *Query) {
 	}
 }
 
-// AwaitClient marks a call that may block on the client, until resume is called. Marks may be nested.
+// Connection is where a request's response goes.
+type Connection interface {
+	SetWriteDeadline(time.Time) error
+}
+
+// SendsTo names the connection that is given up if a write to it keeps a cancelled query from ending.
+func (l *Load) SendsTo(client Connection) {
+	if l != nil {
+		l.client = client
+	}
+}
+
+// hangUpAfter is how long a write may go on after its query was cancelled. A client that keeps up still learns the reason.
+const hangUpAfter = 500 * time.Millisecond
+
+// WatchWrite makes a write to the client fail soon after a query is cancelled. The caller calls done when the write has returned.
+func (l *Load) WatchWrite(q *Query) (done func()) {
+	if l == nil || l.client == nil {
+		return func() {}
+	}
+	q.context.arm()
+	returned, watched := make(chan struct{}), make(chan struct{})
+	stop := context.AfterFunc(&q.context, func() {
+		defer close(watched)
+		select {
+		case <-returned:
+		case <-time.After(hangUpAfter):
+			_ = l.client.SetWriteDeadline(time.Now()) // fails only if the write does
+		}
+	})
+	return func() {
+		if close(returned); !stop() {
+			<-watched // a late deadline must not hit the connection's next request
+		}
+	}
+}
+
+// AwaitClient marks a call that may block on a write to the client, until resume is called. Marks may be nested.
 func (l *Load) AwaitClient() (resume func()) {
+	if l == nil || l.delivering == nil {
+		return func() {}
+	}
+	done := l.WatchWrite(l.delivering)
+	served := l.ServeClient()
+	return func() {
+		done()
+		served()
+	}
+}
+
+// ServeClient is AwaitClient for a call that handles a client's request, and leaves the response in a buffer.
+func (l *Load) ServeClient() (resume func()) {
 	if l == nil || l.delivering == nil {
 		return func() {}
 	}

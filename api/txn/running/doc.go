@@ -13,7 +13,7 @@
 //	Query.End       releases the slot, and bills the processor time
 //	Table.Load      does the same for all other work for a tenant, without a slot: a request's body, parameters and
 //	                response, a read of changes, a list of migrations, the rest of a write in its write queue
-//	Load.AwaitClient marks the waits for a slow client, which are not processor time
+//	Load.AwaitClient marks the waits for a slow client, which are not processor time, and ends them after a cancellation
 //	Table.Retain    accounts for memory that outlives a request
 //
 // Invariants: slots, queues and slices are bounded; a waiting query still notices its deadline, a kill and the

@@ -63,6 +63,7 @@ type Load struct {
 	work    *evaluation // scheduling state; nil before the first Pace and after Yield; written under the table's lock
 	// delivering is the query whose rows are being sent; nil during AwaitClient.
 	delivering *Query
+	client     Connection // nil unless SendsTo was called
 	// evict is set while the request can give its memory back, and evicted once it was told to. The table guards both.
 	evict   *func() // a pointer, so that a Load is comparable
 	evicted bool
