@@ -15,6 +15,7 @@ type claims struct {
 
 type period struct {
 	total    uint64
+	small    uint64 // the part of total that is within each tenant's first smallClaimBytes
 	byTenant map[tenancy.ID]uint64
 }
 
@@ -30,19 +31,25 @@ func (c *claims) add(tenant tenancy.ID, sizeBytes uint64) {
 		c.recent.byTenant = map[tenancy.ID]uint64{}
 	}
 	c.recent.total += sizeBytes
+	c.recent.small += min(sizeBytes, less(smallClaimBytes, c.recent.byTenant[tenant]))
 	c.recent.byTenant[tenant] += sizeBytes
 }
 
-const sparedBytes = 32 << 20
+// A busy tenant leaves sparedBytes of the room, or half of it. Of that, each tenant may claim smallClaimBytes.
+const sparedBytes, smallClaimBytes = 32 << 20, 1 << 20
 
-// left returns what a tenant may still claim of the room: what the others leave, without sparedBytes or half of that. So a busy tenant
-// cannot get the small writes of its neighbours refused, or end their streams. The caller holds mu.
+// left returns what a tenant may still claim of the room. The room has often shrunk by claims that still count, so small claims do not
+// depend on the large ones. So a busy tenant cannot get the small writes of its neighbours refused, or end their streams. The caller holds mu.
 func (c *claims) left(tenant tenancy.ID, room uint64) uint64 {
 	own := c.recent.byTenant[tenant] + c.earlier.byTenant[tenant]
-	share := room - min(room, c.recent.total+c.earlier.total-own)
+	share := less(room, c.recent.total+c.earlier.total-own)
 	share -= min(share/2, sparedBytes)
-	return share - min(share, own)
+	spared := less(min(room/2, sparedBytes), c.recent.small+c.earlier.small)
+	return max(less(share, own), min(spared, less(smallClaimBytes, own)))
 }
+
+// less subtracts, and stops at zero.
+func less(a, b uint64) uint64 { return a - min(a, b) }
 
 // RoomBytes returns the largest size that ClaimRoom would accept now.
 func (m *Monitor) RoomBytes(tenant tenancy.ID) uint64 {

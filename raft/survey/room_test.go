@@ -1,0 +1,29 @@
+package survey
+
+import (
+	"testing"
+
+	"github.com/hivellm/nexus/tenancy"
+)
+
+func TestClaims_LeaveRoomForSmallWritesAfterTheDiskHasShrunk(t *testing.T) {
+	var c claims
+	const room = 200 << 20
+	busy := tenancy.IDFromNumber(1)
+	claimed := c.left(busy, room)
+	c.add(busy, claimed)
+	shrunk := room - claimed
+	if left := c.left(busy, shrunk); left != 0 {
+		t.Errorf("the busy tenant may claim %d bytes more", left)
+	}
+	var small uint64
+	for number := range uint64(100) {
+		neighbour := tenancy.IDFromNumber(2 + number)
+		left := c.left(neighbour, shrunk)
+		c.add(neighbour, left)
+		small += left
+	}
+	if small < 8<<20 || small > shrunk/2 {
+		t.Errorf("the neighbours have claimed %d of %d bytes", small, shrunk)
+	}
+}
