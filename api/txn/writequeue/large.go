@@ -181,13 +181,16 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	return pace.part, work.pace()
 }
 
+// maxPause bounds the pause after a part. The database's other writes wait for it too.
+const maxPause = 500 * time.Millisecond
+
 // pause sleeps for a multiple of the time that the previous part took, to leave processor time to other writes.
 func (w *largeWrite) pause(p pace) error {
 	defer func() { w.since = time.Now() }()
 	if w.number == 0 || p.pauseFactor == 0 {
 		return nil
 	}
-	return w.ticket.sleep(p.pauseFactor * time.Since(w.since))
+	return w.ticket.sleep(min(p.pauseFactor*time.Since(w.since), maxPause))
 }
 
 // drain waits until no more than the given number of parts are in flight. It returns an error if a part failed, in
