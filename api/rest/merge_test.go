@@ -415,6 +415,7 @@ func TestIngest_MergeIsNotComparedWithWhatAScriptWillChange(t *testing.T) {
 	if got := w.ingestFiles("merge=id", "schema.cypher", "CREATE INDEX FOR (t:Other) ON (t.x);", "others.csv", tickets); got.Code != 200 {
 		t.Errorf("after a script that changes no data: %d %s", got.Code, got.Body)
 	}
+	wantIn(w, w.want(w.ingestFiles("link=notes.csv=issue:ABOUT:Issue", rename[0], rename[1], "notes.csv", "id,issue\n1,10\n"), 400), "import the script by itself first")
 	if got := w.ingestFiles("merge=id&empty=delete&old_links=keep", rename...); got.Code != 200 || !strings.Contains(got.Body.String(), `"merged":1`) {
 		t.Errorf("with options: %d %s", got.Code, got.Body)
 	}

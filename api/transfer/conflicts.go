@@ -117,6 +117,15 @@ func (k mergeKey) node(variable string) string {
 	return "(" + variable + ":" + ast.QuoteName(k.label) + ")"
 }
 
+// checkOrder sees every record. It refuses to find nodes in the database if a statement of the same import changes that first.
+func (c *conflicts) checkOrder(r *record.Record) error {
+	c.afterScript = c.afterScript || r.Kind == record.Statement
+	if lookups := c.im.plan.Lookups; c.afterScript && r.Kind == record.Relationship && len(lookups) > 0 {
+		return fmt.Errorf("relationships refer to %s, which a script may change before they are written: import the script by itself first", lookups[0].Space)
+	}
+	return nil
+}
+
 // add notes a record under the keys of its a, b and x, and asks the database once there are enough.
 func (c *conflicts) add(shape probeShape, keys [3]value.Value, s *suspect) error {
 	if c.first[shape.subject] != nil {

@@ -100,6 +100,11 @@ func (p *pass) take(r *record.Record) error {
 	} else if fault == nil {
 		fault = e.measure()
 	}
+	if p.conflicts != nil {
+		if err := p.conflicts.checkOrder(r); err != nil {
+			return err
+		}
+	}
 	switch {
 	case fault != nil:
 	case r.Kind > record.Relationship:
@@ -139,9 +144,6 @@ func (p *pass) take(r *record.Record) error {
 	}
 	if r.Kind == record.Node {
 		p.addNode(r)
-	}
-	if r.Kind == record.Statement && p.conflicts != nil {
-		p.conflicts.afterScript = true
 	}
 	if !merged {
 		return p.good(e)

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -29,15 +30,20 @@ func FindHeader(rows []Shape) (header int) {
 }
 
 // Fold returns a name in lower case, without the characters that only separate its words, so that "Order ID" equals "order_id". Any other
-// character is a part of the name: %ID is not id.
+// character is a part of the name: %ID is not id, and pm2.5 is not pm25.
 func Fold(name string) string {
+	if strings.ContainsAny(name, "-.") {
+		name = betweenWords.ReplaceAllString(name, "$1")
+	}
 	return strings.Map(func(r rune) rune {
-		if unicode.IsSpace(r) || strings.ContainsRune("_-.", r) {
+		if unicode.IsSpace(r) || r == '_' {
 			return -1
 		}
 		return unicode.ToLower(r)
 	}, name)
 }
+
+var betweenWords = regexp.MustCompile(`[-.](\pL)`)
 
 // LettersAndDigits returns those of a text in lower case. Texts that agree in them are similar enough for a question, but not the same.
 func LettersAndDigits(text string) string {

@@ -40,6 +40,27 @@ func (t roleFinder) refuseDoubts() error {
 	return nil
 }
 
+// refuseRivals refuses a key or an end that was chosen by its name, if another column has such a name too.
+func (t roleFinder) refuseRivals() error {
+	if !t.plain || t.edgeListed {
+		return nil
+	}
+	findsByKey := t.plan.Merge && t.mergeKey() == "" || slices.ContainsFunc(t.plan.tables, func(o *table) bool { return o.from != nil || o.links != nil })
+	if keys := t.possibleKeys(); len(keys) > 1 && t.given.one("id") == "" && slices.Contains(keys, t.key) && findsByKey {
+		return fmt.Errorf("either %s or %s may be the id of the nodes: say --id %s%[1]s or --id %[3]s%[2]s", keys[0].name, keys[1].name, t.optionScope())
+	}
+	for _, end := range []struct {
+		option string
+		*column
+	}{{"from", t.from}, {"to", t.to}} {
+		given, _, _ := strings.Cut(t.given.one(end.option), ":")
+		if rivals := t.possibleEnds(end.option); len(rivals) > 1 && t.column(given) == nil && slices.Contains(rivals, end.column) {
+			return fmt.Errorf("either %s or %s may be an end of the relationships: name both ends with --from %sCOLUMN --to %[3]sCOLUMN", rivals[0].name, rivals[1].name, t.optionScope())
+		}
+	}
+	return nil
+}
+
 // doubtEdges refuses a table with columns that are named like ends if it also has a sign of nodes, and no option says what it is.
 func (t roleFinder) doubtEdges() error {
 	from, to := t.edgeList()

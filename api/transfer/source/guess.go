@@ -56,8 +56,13 @@ func (t roleFinder) likelyKey() *column {
 	if id := t.given.one("id"); id != "" && id != none {
 		return t.column(id)
 	}
+	return cmp.Or(t.possibleKeys()...)
+}
+
+// possibleKeys returns the columns that are named like the id of the table's nodes.
+func (t roleFinder) possibleKeys() []*column {
 	named := strings.Join(t.words(), "")
-	return t.column(cmp.Or(append(t.givenLabels(), named)...)+"id", named+"id", "id")
+	return t.columnsLike(cmp.Or(append(t.givenLabels(), named)...)+"id", named+"id", "id")
 }
 
 // endColumns returns the columns that are named like the ends of relationships, or nil.
@@ -65,18 +70,23 @@ func (t roleFinder) endColumns() (from, to *column) {
 	if t.edgeListed && len(t.columns) > 1 {
 		return t.columns[0], t.columns[1]
 	}
-	named := func(words []string, vague string) *column {
-		for _, word := range words {
-			if c := t.column(word, word+"id", word+"node", word+"nodeid"); c != nil && (sheet.Fold(c.name) != vague || c.holdsKeys()) {
-				return c
-			}
-		}
-		return nil
-	}
-	if from, to = named(startWords, "from"), named(endWords, "to"); from != nil && to != nil {
+	if from, to = cmp.Or(t.possibleEnds("from")...), cmp.Or(t.possibleEnds("to")...); from != nil && to != nil {
 		return from, to
 	}
 	return nil, nil
+}
+
+// possibleEnds returns the columns that are named like the end for which an option stands.
+func (t roleFinder) possibleEnds(option string) []*column {
+	words := endWords
+	if option == "from" {
+		words = startWords
+	}
+	var names []string
+	for _, word := range words {
+		names = append(names, word, word+"id", word+"node", word+"nodeid")
+	}
+	return slices.DeleteFunc(t.columnsLike(names...), func(c *column) bool { return c.foldedName() == option && !c.holdsKeys() })
 }
 
 // holdsKeys reports whether a column can name nodes, unlike the dates of a period from and to.

@@ -307,6 +307,19 @@ func (t *table) column(names ...string) *column {
 	return nil
 }
 
+// columnsLike returns all columns for which column could take one of the names, in the order of the names.
+func (t *table) columnsLike(names ...string) (found []*column) {
+	for _, name := range names {
+		folded := sheet.Fold(name)
+		for _, c := range t.columns {
+			if c.foldedName() == folded && !slices.Contains(found, c) {
+				found = append(found, c)
+			}
+		}
+	}
+	return found
+}
+
 // foldedName returns sheet.Fold of the column's name. A wide table is searched for many names, so it is computed once for each.
 func (c *column) foldedName() string {
 	if c.folded[0] != c.name {

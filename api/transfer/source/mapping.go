@@ -39,7 +39,7 @@ func (p *Plan) addTables() (first error) {
 	run(checkHeader, bySurveyor(surveyor.settleTypes))
 	p.tables = slices.DeleteFunc(slices.Clone(all), func(t *table) bool { return t.preview.problem != nil })
 	run(byRoleFinder(roleFinder.doubtEdges), (*table).takeEnds, (*table).takeOptions)
-	run(byRoleFinder(roleFinder.guessRelationships), byRoleFinder(roleFinder.refuseDoubts))
+	run(byRoleFinder(roleFinder.guessRelationships), byRoleFinder(roleFinder.refuseRivals), byRoleFinder(roleFinder.refuseDoubts))
 	run(bySurveyor(surveyor.settleValues), (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
 	run((*table).findTargets, refuseRivalLinks)

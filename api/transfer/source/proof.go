@@ -17,7 +17,7 @@ import (
 
 var (
 	// noValue matches the words and codes that may stand among numbers. It only causes a question.
-	noValue = regexp.MustCompile(`(?i)^([^\pL_].*|.*\d.*|nat|undefined|n[./]?[ad]\.?|nil|null|none|unknown|missing|tb[ad])$`)
+	noValue = regexp.MustCompile(`(?i)^([^\pL_].*|(?-i:[^\p{Ll}]*\d[^\p{Ll}]*)|nat|undefined|n[./]?[ad]\.?|nil|null|none|unknown|missing|tb[ad])$`)
 	year    = regexp.MustCompile(`^(?:19|20)\d\d$`)
 )
 

@@ -93,3 +93,18 @@ func TestTable_LosesNoRowSilently(t *testing.T) {
 		one("cities.csv", "London,SW1A\nBerlin,10115\nParis,75001\n", "", "refused", "--header-line"),
 	)
 }
+
+func TestTable_AsksWhichOfTwoColumnsHasARole(t *testing.T) {
+	const orders, follows = "id,order_id\n1,2\n2,1\n", "source,target\n1,2\n"
+	checkAll(t,
+		one("orders.csv", orders, "merge", "--id orders.csv=order_id or --id orders.csv=id"),
+		one("orders.csv", orders, "merge=id", "id:long=1"),
+		one("orders.csv", orders, "", "id:long=1"),
+		reading{[]string{"orders.csv", orders, "follows.csv", follows}, "", []string{"refused", "--id orders.csv=id"}},
+		reading{[]string{"orders.csv", orders, "follows.csv", follows}, "id=orders.csv=id", []string{"[Order]1 id:long=1", "[FOLLOWS]1>2"}},
+		one("knows.json", `[{"from":"Ann","to":"Bob","source":"crm"}]`, "", "refused", "either source or from"),
+		one("knows.json", `[{"from":"Ann","to":"Bob","source":"crm"}]`, "from=knows.json=from&to=knows.json=to", "[KNOWS]Ann>Bob source:string=crm"),
+		one("knows.csv", "src,dst,target\nAnn,Bob,crm\n", "type=T", "refused", "--to knows.csv=COLUMN"),
+		one("air.csv", "country,co2\nItaly,5\n", "", "co2:long=5"),
+	)
+}

@@ -55,6 +55,9 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 			err = bad(fault)
 		}
 	}
+	if r.Blanks > 0 && err == io.EOF {
+		t.note("left out: %d rows whose cells are all empty, from line %d on", r.Blanks, r.FirstBlank)
+	}
 	if err == io.EOF && t.marked && !ended {
 		return bad(cutFault(r.Line - 1))
 	}

@@ -94,9 +94,6 @@ func (t surveyor) surveyText(text io.Reader) (err error) {
 	if r.Comments > 0 {
 		t.note("left out: %d comments, from line %d on", r.Comments, r.FirstComment)
 	}
-	if r.Blanks > 0 {
-		t.note("left out: %d rows whose cells are all empty, from line %d on", r.Blanks, r.FirstBlank)
-	}
 	return err
 }
 
