@@ -57,6 +57,11 @@ func (r *roster) lastAdmission(id tenancy.ID) (last admitted) {
 	return last
 }
 
+// LastImport returns the epoch at which a tenant's last import was admitted, or 0.
+func (d Directory) LastImport(id tenancy.ID) (uint64, error) {
+	return consult(d, func(r *roster) uint64 { return r.lastAdmission(id).epoch })
+}
+
 // checkVacant refuses an admission while a cell may have the tenant. The admission's own cell keeps one copy at most, and so knows
 // that it has none.
 func (r *roster) checkVacant(a *command.Admission) error {

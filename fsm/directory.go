@@ -265,7 +265,7 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 	// In a restored home, a tenant of the backup may have had a route when another one first published it.
 	again := b.state.cells.Unconfirmed && b.atLevel(command.LevelKeyOrigins)
 	for _, route := range news.Routes {
-		if (!had[route] || again) && b.mayTake(&p, news, b.placementOf(route)) {
+		if (!had[route] || again) && b.mayTake(&p, news, route) {
 			b.setRoute(route, news.Tenant)
 		}
 	}
@@ -289,10 +289,22 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 	}
 }
 
-// mayTake reports whether a publication gets a route from its holder: if there is none, or if a restored home has created the holder
-// because it did not know of the tenant. before is the tenant's record so far.
-func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, holder Placement) bool {
-	return holder.Cell == 0 || b.atLevel(command.LevelOneService) && before.RevisionMs == 0 && b.state.cluster.history.Precedes(news.Tenant, holder.Tenant)
+// mayTake reports whether a publication gets a route. It does if no tenant has the route. A tenant that a restored home had forgotten also
+// takes it from one that the home has created in its place. before is the tenant's record so far.
+func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, route tenancy.Route) bool {
+	holder, history := b.placementOf(route), &b.state.cluster.history
+	switch {
+	case holder.Cell == 0:
+		return true
+	case !b.atLevel(command.LevelOneService) || before.RevisionMs != 0:
+		return false
+	case !b.atLevel(command.LevelIdentities):
+		return history.Precedes(news.Tenant, holder.Tenant)
+	}
+	// The lost history gave a user a later tenant only after the earlier one had ended. A user's route follows that of the name.
+	succeeds := slices.Index(news.Routes, route) == 1 && slices.Index(holder.Routes, route) == 1 &&
+		holder.Tenant.Compare(news.Tenant) < 0 && news.Tenant.Number() < history.FirstTenant
+	return succeeds || history.precedesAtAnyFork(news.Tenant, holder.Tenant)
 }
 
 func routeSet(routes []tenancy.Route) map[tenancy.Route]bool {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
@@ -21,6 +22,8 @@ type History struct {
 	OutdatedTerm uint64
 	// FirstTenant and FirstEpoch are above the tenant numbers and the epochs of moves that the lost history has given out.
 	FirstTenant, FirstEpoch uint64
+	// EarlierFirstTenants has the FirstTenant of the forks before, beginning with the latest.
+	EarlierFirstTenants [earlierForks]uint64
 	// RevisionMs is the Time.RevisionMs of the state from which a cell was restored; 0 if an earlier release has restored it.
 	RevisionMs int64
 }
@@ -28,9 +31,18 @@ type History struct {
 // History returns where the cluster's last restore or recovery began.
 func (m *StateMachine) History() History { return m.published.Load().cluster.history }
 
+// earlierForks is how many forks before the last one a cluster remembers. It is part of the store's format.
+const earlierForks = 15
+
 // Precedes reports whether the first tenant was created before the fork, and the second one after it.
 func (h History) Precedes(earlier, later tenancy.ID) bool {
 	return earlier.Number() < h.FirstTenant && h.FirstTenant <= later.Number()
+}
+
+// precedesAtAnyFork is Precedes for all forks that the cluster remembers.
+func (h History) precedesAtAnyFork(earlier, later tenancy.ID) bool {
+	return h.Precedes(earlier, later) ||
+		slices.ContainsFunc(h.EarlierFirstTenants[:], func(first uint64) bool { return History{FirstTenant: first}.Precedes(earlier, later) })
 }
 
 // A fork skips leastSkipped tenant numbers, and one for each skipEveryMs since the state was saved. Cells may have those tenants.
@@ -38,10 +50,15 @@ const leastSkipped, skipEveryMs, mostSkipped = 10_000, 10, 1 << 38
 
 const forkFields = 4
 
-// The revision and OutdatedTerm have records of their own, which earlier releases ignore.
-var forkSuffix, forkRevisionSuffix, forkOutdatedSuffix = []byte("history"), []byte("history-revision"), []byte("history-outdated")
+// The revision and the earlier forks have records of their own, which earlier releases ignore.
+var forkSuffix, forkRevisionSuffix, earlierForksSuffix = []byte("history"), []byte("history-revision"), []byte("history-earlier")
 
-func (h *History) outdatedField(f *fields.Codec) { f.Uint(&h.OutdatedTerm) }
+func (h *History) earlierFields(f *fields.Codec) {
+	f.Uint(&h.OutdatedTerm)
+	for i := range h.EarlierFirstTenants {
+		f.Uint(&h.EarlierFirstTenants[i])
+	}
+}
 
 func (h *History) revisionField(f *fields.Codec) { f.Int(&h.RevisionMs) }
 
@@ -59,19 +76,21 @@ func (b *clusterBatch) beginHistory(nowMs int64, fromBackup bool) {
 		next := clock.nextTenant + leastSkipped + uint64(min(max(0, nowMs-clock.settledMs())/skipEveryMs, mostSkipped))
 		clock.nextTenant = next/1000*1000 + 1001
 	}
+	copy(h.EarlierFirstTenants[1:], h.EarlierFirstTenants[:])
+	h.EarlierFirstTenants[0] = h.FirstTenant
 	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
 	b.records.System().Set(store.Cluster, forkSuffix, encodeSystemRecord(forkFields, h.fields))
 	if fromBackup || h.OutdatedTerm == 0 {
 		h.OutdatedTerm = h.Term
 	}
-	b.records.System().Set(store.Cluster, forkOutdatedSuffix, encodeSystemRecord(1, h.outdatedField))
+	b.records.System().Set(store.Cluster, earlierForksSuffix, encodeSystemRecord(1+earlierForks, h.earlierFields))
 }
 
 func (st *state) loadHistory(sys store.System) error {
 	h := &st.cluster.history
 	err := loadSystemRecords(sys, forkSuffix, forkFields, h.fields)
 	h.OutdatedTerm = h.Term // earlier releases did not tell a recovery from a restore
-	return cmp.Or(err, loadSystemRecords(sys, forkRevisionSuffix, 1, h.revisionField), loadSystemRecords(sys, forkOutdatedSuffix, 1, h.outdatedField))
+	return cmp.Or(err, loadSystemRecords(sys, forkRevisionSuffix, 1, h.revisionField), loadSystemRecords(sys, earlierForksSuffix, 1+earlierForks, h.earlierFields))
 }
 
 // WrittenAfter reports whether any database of a tenant was written, or has arrived, after a term.

@@ -81,11 +81,10 @@ func (b *batchContext) recordDeletion(id tenancy.ID) {
 	b.putRecord(record)
 }
 
-// mayBeStandIn reports whether a restored home has imported a tenant, whose identity a forgotten cell may have under an earlier id.
-// HiveHub's users need no hold, since every cell learns of their deletion from the hub.
+// mayBeStandIn reports whether a restored home has given a tenant its id, so that a forgotten cell may have its identity under an earlier one.
 func (b *batchContext) mayBeStandIn(record tenancy.Record) bool {
 	first := b.state.cluster.history.FirstTenant
-	return first != 0 && record.Tenant.Number() >= first && record.Admission().AtMs != 0 && !readRoster(b, func(r *roster) bool { return r.hasElder(record.Tenant) })
+	return first != 0 && record.Tenant.Number() >= first && !readRoster(b, func(r *roster) bool { return r.hasElder(record.Tenant) })
 }
 
 // settlement is what a tenant's account must become.

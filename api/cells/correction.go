@@ -9,8 +9,8 @@ import "github.com/hivellm/nexus/tenancy"
 // So the cell compares epochs, which grow with each change of a tenant's owner, and keeps these invariants:
 //
 //   - Once all cells reach the home, at most one serves the tenant.
-//   - A copy is deleted only if it has taken no write since the restore. Its backup then still has all of it. Any other copy that
-//     loses is fenced, and the operator decides.
+//   - A copy is deleted only if it was never written, or if a move has taken all its writes to another cell. That is so if the tenant was
+//     not imported since, and the copy has taken no write since the restore. Any other copy that loses is fenced, and the operator decides.
 //   - An older epoch in the directory never moves a tenant. The cell's next publication corrects the directory instead.
 //
 // An example: east is backed up while it owns a tenant at epoch 3. The tenant moves to west, at epoch 4, and then east is restored.
@@ -39,8 +39,8 @@ type copyState struct {
 	self tenancy.CellID
 	// restored says that the copy is as a restore has left it, and is not served.
 	restored bool
-	// unsaved says that the copy was written between an earlier restore or recovery and the last one.
-	unsaved bool
+	// unique says that the copy may have writes that no move has taken to the tenant's present cell.
+	unique bool
 	// revived says that the cell is unconfirmed, and has the tenant's data.
 	revived bool
 	// tombstone says that the tenant was deleted here.
@@ -87,7 +87,7 @@ func (c copyState) correction(p placement) correction {
 	// From here on, the directory knows a later owner.
 	case c.ownerRemoved:
 		return diverge
-	case c.restored && !c.unsaved, p.At.Cell == c.self: // nothing is lost: the copy was not written, or stays here
+	case c.restored && !c.unique, p.At.Cell == c.self: // nothing is lost: the data has moved on, or stays here
 		return relocate
 	}
 	return diverge

@@ -43,6 +43,8 @@ type placement struct {
 	Held bool `msgpack:",omitempty"`
 	// Admitted is the epoch of its last import or move. Older copies are from earlier stays.
 	Admitted uint64 `msgpack:",omitempty"`
+	// Imported is the epoch of its last import. The data of older copies has not reached it.
+	Imported uint64 `msgpack:",omitempty"`
 	// Status is the latest stamp of its status, for cells of release 0.23.0.
 	Status command.TenantStatus
 }

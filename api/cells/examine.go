@@ -100,6 +100,9 @@ func (d *directory) examine(_ context.Context, from tenancy.CellID, copies []own
 			return nil, err
 		}
 		list[i].Held, list[i].Admitted = record.Held(tenancy.FactDeletion), record.Admission().Epoch
+		if list[i].Imported, err = d.machine.Directory().LastImport(c.Tenant); err != nil {
+			return nil, err
+		}
 		if c.Name != "" {
 			if list[i].Naming, err = d.compareRoutes(c, &p); err != nil {
 				return nil, err

@@ -170,7 +170,11 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	c.Ownership, _ = registry.Residence(id)
 	// The restores in old data have noted no term.
 	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
-	c.unsaved = history.Term != 0 && registry.WrittenAfter(id, history.OutdatedTerm)
+	var carried uint64 // the last term whose writes have moved on with the tenant
+	if !p.Superseded && p.Imported <= c.Epoch {
+		carried = history.OutdatedTerm
+	}
+	c.unique = (history.Term != 0 || p.Imported > c.Epoch) && registry.WrittenAfter(id, carried)
 	if cells.Unconfirmed && c.Phase.Owns() && p.At.Cell == c.self {
 		if p.At, err = m.askTarget(ctx, p); err != nil {
 			return err
@@ -230,7 +234,7 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	if (p.deleted() || p.Held || c.ownerRemoved || c.predates(p)) && !p.Superseded && !emptied { // the operator may have restored the cell to get it back
 		return err
 	}
-	return cmp.Or(err, m.discardUnwritten(ctx, id))
+	return cmp.Or(err, m.discardUnwritten(ctx, id, carried))
 }
 
 // askTarget returns a tenant's location after a move that this cell may have decided, and the home has not heard of.
@@ -245,10 +249,10 @@ func (m *member) askTarget(ctx context.Context, p placement) (tenancy.Location, 
 	return theirs, err
 }
 
-// discardUnwritten deletes a diverged copy that has nothing but what its backup has.
-func (m *member) discardUnwritten(ctx context.Context, id tenancy.ID) error {
+// discardUnwritten deletes a diverged copy that was not written after a term.
+func (m *member) discardUnwritten(ctx context.Context, id tenancy.ID, term uint64) error {
 	registry := m.Machine.Registry()
-	if residence, _ := registry.Residence(id); residence.Phase == tenancy.PhaseDiverged && !registry.WrittenAfter(id, m.Machine.History().OutdatedTerm) {
+	if residence, _ := registry.Residence(id); residence.Phase == tenancy.PhaseDiverged && !registry.WrittenAfter(id, term) {
 		return m.newStep(ctx, id, tenancy.Step{Kind: tenancy.StepDrop})
 	}
 	return nil

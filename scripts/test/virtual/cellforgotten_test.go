@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/types"
 )
 
@@ -47,11 +48,7 @@ func TestCells_AForgottenTenantInheritsTheHoldsOfItsStandIn(t *testing.T) {
 					here.bringBack(files[name], "--cell", "west")
 				}
 				west.isolate()
-				east.isolate()
-				home.recoverFrom(t, earlierHome)
-				east.recoverFrom(t, earlierEast)
-				east.Links.Heal(east.Nodes[0].Name)
-				time.Sleep(untilSilent)
+				s.forgetLastCell(t, earlierHome, earlierEast)
 				for _, name := range names {
 					here.bringBack(files[name], "--cell", place)
 				}
@@ -74,4 +71,71 @@ func TestCells_AForgottenTenantInheritsTheHoldsOfItsStandIn(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestCells_KeepACopyThatIsNewerThanAnImportedFile(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		earlierHome, earlierEast, west := home.copyOf(t), east.copyOf(t), s.addCell("west")
+		shop, key := s.tenantIn(home, "shop", "west")
+		export := commandLine{s: s, via: home}.save("tenant", "export", "shop")
+		west.must(t, key.Key, "CREATE (:Newer)")
+		west.recoverFrom(t, west.copyOf(t))
+		west.isolate()
+		s.forgetLastCell(t, earlierHome, earlierEast)
+		commandLine{s: s, via: home}.bringBack(export, "--cell", "home")
+		west.Links.Heal(west.Nodes[0].Name)
+		s.rejoin(west)
+		s.says(home, "GET /admin/tenants/"+shop.ID+"/export", "", `^200`, types.HeaderCell, "west")
+	})
+}
+
+// forgetLastCell puts the home back to a state that has only its first other cell. That cell is put back too, since it knows the later one.
+func (s *service) forgetLastCell(t *testing.T, home, east string) {
+	s.cells[1].isolate()
+	s.cells[0].recoverFrom(t, home)
+	s.cells[1].recoverFrom(t, east)
+	s.cells[1].Links.Heal(s.cells[1].Nodes[0].Name)
+	time.Sleep(untilSilent)
+}
+
+func TestCells_AUserKeepsTheTenantThatTheHomeHadForgotten(t *testing.T) {
+	const user = "1470ead8-9fd8-404b-be7b-2bf3328b2d68"
+	create := func(s *service, in *cell, name string) (tenant types.Tenant, key types.Key) {
+		s.operate(s.cells[0], http.MethodPost, "/admin/tenants", types.TenantRequest{Name: name, UserID: user, Cell: in.name}).into(s.t, &tenant)
+		s.operate(s.cells[0], http.MethodPost, "/admin/keys", types.KeyRequest{Name: name, TenantID: tenant.ID}).into(s.t, &key)
+		in.must(s.t, key.Key, "CREATE ()")
+		time.Sleep(2 * time.Second)
+		return tenant, key
+	}
+	withoutHub := func(t *testing.T, test func(t *testing.T, s *service, home, east *cell)) {
+		synctest.Test(t, func(t *testing.T) {
+			s := newService(t, 1, func(o *apitest.Options) { o.Control = nil })
+			test(t, s, s.cells[0], s.addCell("east"))
+		})
+	}
+	t.Run("the home has the user's earlier tenant", func(t *testing.T) {
+		withoutHub(t, func(t *testing.T, s *service, home, east *cell) {
+			first, _ := create(s, home, "first")
+			earlier := home.copyOf(t)
+			s.deleteTenant(first.ID)
+			_, key := create(s, east, "second")
+			home.recoverFrom(t, earlier)
+			time.Sleep(untilSilent)
+			s.wantNodes(key.Key, 1)
+		})
+	})
+	t.Run("the home has made a stand-in before another recovery", func(t *testing.T) {
+		withoutHub(t, func(t *testing.T, s *service, home, east *cell) {
+			earlierHome, earlierEast, west := home.copyOf(t), east.copyOf(t), s.addCell("west")
+			_, key := create(s, west, "real")
+			west.isolate()
+			s.forgetLastCell(t, earlierHome, earlierEast)
+			create(s, home, "stand-in")
+			home.recoverFrom(t, home.copyOf(t))
+			time.Sleep(untilSilent)
+			west.Links.Heal(west.Nodes[0].Name)
+			s.rejoin(west)
+			s.wantNodes(key.Key, 1)
+		})
+	})
 }
