@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -30,23 +31,23 @@ type part struct {
 }
 
 // add adds an item to the part with this text.
-func (b *batch) add(text string, item value.Value) {
+func (b *batch) add(text string, item value.Value) error {
 	i := slices.IndexFunc(b.parts, func(p part) bool { return p.text == text })
-	if i < 0 {
+	if i < 0 && len(b.parts) == maxGroups {
+		refused := apierror.New(apierror.BadRequest, "the call has more than %d different combinations of labels, keys and types", maxGroups)
+		refused.Hint = "split it into several calls"
+		return refused
+	} else if i < 0 {
 		i = len(b.parts)
 		b.parts = append(b.parts, part{text: text})
 	}
 	b.parts[i].items = append(b.parts[i].items, item)
+	return nil
 }
 
 // statement returns the whole query. Each part ends with a count, since otherwise a part without rows would end the
 // query.
-func (b *batch) statement() (string, *value.Map, error) {
-	if len(b.parts) > maxGroups {
-		refused := apierror.New(apierror.BadRequest, "the call has %d different combinations of labels, keys and types, but at most %d are allowed", len(b.parts), maxGroups)
-		refused.Hint = "split it into several calls"
-		return "", nil, refused
-	}
+func (b *batch) statement() (string, *value.Map) {
 	var query strings.Builder
 	var values value.MapBuilder
 	for i, p := range b.parts {
@@ -54,7 +55,7 @@ func (b *batch) statement() (string, *value.Map, error) {
 		values.Set(fmt.Sprintf("b%d", i), value.List(p.items))
 	}
 	query.WriteString("RETURN 1 AS done")
-	return query.String(), values.Map(), nil
+	return query.String(), values.Map()
 }
 
 // upsertGraph creates or updates nodes by their natural keys, and relationships between them.
@@ -71,7 +72,10 @@ func upsertGraph(w *work, a arguments) (*result, error) {
 		if more := n.texts("labels"); len(more) > 0 {
 			text += " SET n" + labelPattern(more)
 		}
-		b.add(text, value.MapOf(parameters("k", value.List(n.keyValues("key")), "p", value.MapOf(n.object("properties")))))
+		row := parameters("k", value.List(n.keyValues("key")), "p", value.MapOf(n.object("properties")))
+		if err := cmp.Or(b.add(text, value.MapOf(row)), w.Load.Pace()); err != nil {
+			return nil, err
+		}
 	}
 	for _, r := range a.objects("relationships") {
 		from, to := arguments{r.object("from")}, arguments{r.object("to")}
@@ -83,18 +87,18 @@ func upsertGraph(w *work, a arguments) (*result, error) {
 		}
 		w.noteDates(r.object("properties"))
 		text := "MERGE (a" + from.pattern("label", "key", "f") + ") MERGE (b" + to.pattern("label", "key", "t") + ") MERGE (a)-[r" + typePattern([]string{r.text("type")}) + "]->(b) SET r += row.p"
-		b.add(text, value.MapOf(parameters("f", value.List(from.keyValues("key")), "t", value.List(to.keyValues("key")), "p", value.MapOf(r.object("properties")))))
+		row := parameters("f", value.List(from.keyValues("key")), "t", value.List(to.keyValues("key")), "p", value.MapOf(r.object("properties")))
+		if err := cmp.Or(b.add(text, value.MapOf(row)), w.Load.Pace()); err != nil {
+			return nil, err
+		}
 	}
 	if len(b.parts) == 0 {
 		return nil, apierror.New(apierror.BadRequest, "pass nodes or relationships")
 	}
-	query, values, err := b.statement()
-	if err == nil {
-		err = w.indexKeys(a, keys)
-	}
-	if err != nil {
+	if err := w.indexKeys(a, keys); err != nil {
 		return nil, err
 	}
+	query, values := b.statement()
 	out, err := w.query(a, query, values, 1)
 	if err != nil {
 		return nil, err
