@@ -2,6 +2,7 @@ package source
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"slices"
 
@@ -116,6 +117,9 @@ type shaper struct {
 func (s *shaper) Record(r *record.Record) error {
 	switch r.Kind {
 	case record.Node:
+		if key := s.file.defaultKey; s.file.plan.Merge && s.mergeKey == "" && key != "" && slices.Contains(r.Keys, "_"+key) {
+			return fmt.Errorf("either %s or _%[1]s may be the key of the nodes: say --merge=%[1]s or --merge=_%[1]s", key)
+		}
 		s.node(r)
 	case record.Relationship:
 		if s.relationship(r); r.Names[0] == "" {

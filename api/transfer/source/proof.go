@@ -55,7 +55,7 @@ func (t headerProof) check() error {
 		case name == "" && t.worksheet && c.empty == t.rows && cmp.Or(t.names[:at]...) != "" && cmp.Or(t.names[at:]...) != "":
 			return ask(at+1, "column %d is empty, so the sheet may have two tables, of which each needs a sheet of its own", at+1)
 		case name == "":
-		case alone.Figure.Line > 0, name == t.echo.Text, at == 0 && strings.HasPrefix(name, "# "), t.hasFigures(c) && slices.Contains(t.nulls, name):
+		case alone.Figure.Line > 0, name == t.echo.Text, t.resemblesValues(c, name), at == 0 && strings.HasPrefix(name, "# "), t.hasFigures(c) && slices.Contains(t.nulls, name):
 			return ask(at+1, "%.40q looks like data or a comment, not like a column's name", name)
 		case t.hasFigures(c) && !noValue.MatchString(name) && !t.beginsShort:
 			proven = true
@@ -65,6 +65,13 @@ func (t headerProof) check() error {
 		return err
 	}
 	return ask(0, "nothing shows that the row with %.40q is the header, and not data or a title", cmp.Or(t.names...))
+}
+
+// resemblesValues reports whether a name and the text below it both have the signs of a code or an address, as user1 above user2 has.
+func (t headerProof) resemblesValues(c *column, name string) bool {
+	const signs = "0123456789@"
+	below := t.samplesOf(c)
+	return c.tally.Text.Line > 0 && len(below) > 0 && strings.ContainsAny(name, signs) && strings.ContainsAny(below[0], signs) && !t.hasUsedName()
 }
 
 // hasFigures reports whether a column has only numbers, dates and truth values. If it begins with a lone year, or is the first and begins with

@@ -90,6 +90,7 @@ func TestTable_NamesKeepTheirSymbolsAndMarks(t *testing.T) {
 func TestTable_LosesNoRowSilently(t *testing.T) {
 	checkAll(t,
 		one("tags.csv", "tag,n\n\"x\",1\n\"\",\n\"y\",3\n", "", "left out: 1 rows whose cells are all empty, from line 3 on"),
+		one("users.csv", "user1,free\nuser2,5\nuser3,7\n", "", "refused", "--header-line"),
 		one("cities.csv", "London,SW1A\nBerlin,10115\nParis,75001\n", "", "refused", "--header-line"),
 	)
 }
@@ -106,5 +107,16 @@ func TestTable_AsksWhichOfTwoColumnsHasARole(t *testing.T) {
 		one("knows.json", `[{"from":"Ann","to":"Bob","source":"crm"}]`, "from=knows.json=from&to=knows.json=to", "[KNOWS]Ann>Bob source:string=crm"),
 		one("knows.csv", "src,dst,target\nAnn,Bob,crm\n", "type=T", "refused", "--to knows.csv=COLUMN"),
 		one("air.csv", "country,co2\nItaly,5\n", "", "co2:long=5"),
+	)
+}
+
+func TestMerge_FallsBackOnNoOtherKey(t *testing.T) {
+	files := []string{"eu.csv", "id,email\n1,ann\n", "usa.csv", "id,mail\n2,cy\n"}
+	const graph = `<graphml><key id="id" for="node" attr.name="id"/><graph><node id="paris/7"><data key="id">7</data></node></graph></graphml>`
+	checkAll(t,
+		reading{files, "merge=email", []string{"refused", "--merge=usa.csv=COLUMN"}},
+		reading{files, "merge=eu.csv=email", []string{"[Usa]2"}},
+		one("g.graphml", graph, "merge&label=P", "refused", "--merge=_id"),
+		one("g.graphml", graph, "merge=_id&label=P", "_id:string=paris/7"),
 	)
 }
