@@ -110,7 +110,7 @@ func (s signature) argumentsWithNames(t *testing.T, mapArgument string) map[stri
 
 func TestLongNames_StayWithinBoundsInToolsAndRoutes(t *testing.T) {
 	r := newRigWithLongNames(t)
-	r.run("MATCH (n:Item) WITH n LIMIT 5 SET n.seen = true") // for events
+	r.run(fmt.Sprintf("MATCH (n:Item) WITH n LIMIT %d SET n.seen = true", size.Long(1, 5))) // for events
 	for _, tool := range r.tools() {
 		if size.IsLong() || tool.Name == "get_schema" {
 			in := fixed("plain", tool.call(tool.InputSchema.small(0)))
