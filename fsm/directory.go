@@ -269,6 +269,7 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 			b.setRoute(route, news.Tenant)
 		}
 	}
+	b.suspendRival(&p, news)
 	p.aliases = slices.DeleteFunc(p.aliases, func(route tenancy.Route) bool {
 		if deleted {
 			b.deleteRoute(route, p.Tenant)
@@ -301,10 +302,21 @@ func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, r
 	case !b.atLevel(command.LevelIdentities):
 		return history.Precedes(news.Tenant, holder.Tenant)
 	}
-	// The lost history gave a user a later tenant only after the earlier one had ended. A user's route follows that of the name.
-	succeeds := slices.Index(news.Routes, route) == 1 && slices.Index(holder.Routes, route) == 1 &&
-		holder.Tenant.Compare(news.Tenant) < 0 && news.Tenant.Number() < history.FirstTenant
-	return succeeds || history.precedesAtAnyFork(news.Tenant, holder.Tenant)
+	return history.precedesAtAnyFork(news.Tenant, holder.Tenant)
+}
+
+// suspendRival follows the first publication of a tenant whose user, or whose first key, another tenant has kept. The home has forgotten
+// one of the two, and nothing shows which has replaced the other. The forgotten one is fenced, so neither is served until the operator
+// resumes the other.
+func (b *directoryBatch) suspendRival(before *Placement, news *command.Publication) {
+	if len(news.Routes) < 2 || before.RevisionMs != 0 || news.Tenant.Number() >= b.state.cluster.history.FirstTenant || !b.atLevel(command.LevelIdentities) {
+		return
+	}
+	if rival := b.placementOf(news.Routes[1]); rival.Tenant != news.Tenant && slices.Index(rival.Routes, news.Routes[1]) == 1 && b.cellExists(rival.Cell) {
+		record := b.readRecord(rival.Tenant)
+		record.Add(tenancy.NewHold(tenancy.FactSuspension, "rival "+news.Tenant.String(), 1))
+		b.putRecord(record)
+	}
 }
 
 func routeSet(routes []tenancy.Route) map[tenancy.Route]bool {

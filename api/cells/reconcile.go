@@ -171,7 +171,7 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	// The restores in old data have noted no term.
 	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
 	var carried uint64 // the last term whose writes have moved on with the tenant
-	if !p.Superseded && p.Imported <= c.Epoch {
+	if cells.Unconfirmed && !p.Superseded && p.Imported <= c.Epoch { // a confirmed cell was serving its copy as the tenant itself
 		carried = history.OutdatedTerm
 	}
 	c.unique = (history.Term != 0 || p.Imported > c.Epoch) && registry.WrittenAfter(id, carried)

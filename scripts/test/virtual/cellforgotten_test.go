@@ -98,7 +98,7 @@ func (s *service) forgetLastCell(t *testing.T, home, east string) {
 	time.Sleep(untilSilent)
 }
 
-func TestCells_AUserKeepsTheTenantThatTheHomeHadForgotten(t *testing.T) {
+func TestCells_AUserNeverGetsTheWrongOneOfTwoTenants(t *testing.T) {
 	const user = "1470ead8-9fd8-404b-be7b-2bf3328b2d68"
 	create := func(s *service, in *cell, name string) (tenant types.Tenant, key types.Key) {
 		s.operate(s.cells[0], http.MethodPost, "/admin/tenants", types.TenantRequest{Name: name, UserID: user, Cell: in.name}).into(s.t, &tenant)
@@ -115,13 +115,14 @@ func TestCells_AUserKeepsTheTenantThatTheHomeHadForgotten(t *testing.T) {
 	}
 	t.Run("the home has the user's earlier tenant", func(t *testing.T) {
 		withoutHub(t, func(t *testing.T, s *service, home, east *cell) {
-			first, _ := create(s, home, "first")
+			first, firstKey := create(s, home, "first")
 			earlier := home.copyOf(t)
 			s.deleteTenant(first.ID)
-			_, key := create(s, east, "second")
+			second, _ := create(s, east, "second")
 			home.recoverFrom(t, earlier)
 			time.Sleep(untilSilent)
-			s.wantNodes(key.Key, 1)
+			expect(t, "the earlier tenant", home.query(0, firstKey.Key, "RETURN 1"), apierror.TenantSuspended)
+			s.says(home, "GET /admin/tenants/"+second.ID+"/export", "", `^200`, types.HeaderCell, "east")
 		})
 	})
 	t.Run("the home has made a stand-in before another recovery", func(t *testing.T) {
