@@ -305,11 +305,12 @@ func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, r
 	return history.precedesAtAnyFork(news.Tenant, holder.Tenant)
 }
 
-// suspendRival follows the first publication of a tenant whose user, or whose first key, another tenant has kept. The home has forgotten
+// suspendRival follows the publication of a forgotten tenant whose user, or whose first key, another tenant has kept. The home knew only
 // one of the two, and nothing shows which has replaced the other. The forgotten one is fenced, so neither is served until the operator
 // resumes the other.
 func (b *directoryBatch) suspendRival(before *Placement, news *command.Publication) {
-	if len(news.Routes) < 2 || before.RevisionMs != 0 || news.Tenant.Number() >= b.state.cluster.history.FirstTenant || !b.atLevel(command.LevelIdentities) {
+	forgotten := before.RevisionMs == 0 || before.Deleted()
+	if len(news.Routes) < 2 || !forgotten || news.Tenant.Number() >= b.state.cluster.history.FirstTenant || !b.atLevel(command.LevelIdentities) {
 		return
 	}
 	if rival := b.placementOf(news.Routes[1]); rival.Tenant != news.Tenant && slices.Index(rival.Routes, news.Routes[1]) == 1 && b.cellExists(rival.Cell) {
