@@ -170,8 +170,9 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 	c.Ownership, _ = registry.Residence(id)
 	// The restores in old data have noted no term.
 	c.restored = cells.Unconfirmed && (history.Term == 0 && m.Machine.Epoch() > 0 || !registry.WrittenAfter(id, history.Term))
-	var carried uint64 // the last term whose writes have moved on with the tenant
-	if cells.Unconfirmed && !p.Superseded && p.Imported <= c.Epoch { // a confirmed cell was serving its copy as the tenant itself
+	// carried is the last term whose writes have moved on with the tenant. A confirmed cell was serving its copy as the tenant itself.
+	var carried uint64
+	if cells.Unconfirmed && !p.Superseded && p.Imported <= c.Epoch {
 		carried = history.OutdatedTerm
 	}
 	c.unique = (history.Term != 0 || p.Imported > c.Epoch) && registry.WrittenAfter(id, carried)
