@@ -36,3 +36,33 @@ func TestCompute_LeavesWaitsOut(t *testing.T) {
 		}
 	}})
 }
+
+// In virtual time the whole bill is the price of storing.
+func TestCompute_HasThePriceOfStoring(t *testing.T) {
+	withIsolation(t, apitest.Options{}, tenancy.ReadCommitted, map[string]func(locking){"ann": func(l locking) {
+		var before uint64
+		wantBill := func(what string, least, most uint64) {
+			time.Sleep(time.Minute)
+			usage, err := l.leader.Service.Components().Tenants.OwnUsage(l.Context(), apitest.Authenticate(l, l.leader, l.key))
+			if err != nil {
+				l.Fatal(err)
+			}
+			total := usage.Running().Totals.ComputeMs
+			if billed := total - before; billed < least || billed > most {
+				l.Errorf("%s is billed %d ms, want %d to %d", what, billed, least, most)
+			}
+			before = total
+		}
+		const mebibyte = "apoc.text.rpad('', 1048500, 'x')"
+		must(l.T, l.at, l.key, "CREATE ({text: "+mebibyte+"})")
+		wantBill("a MiB", 5, 7)
+		must(l.T, l.at, l.key, "UNWIND range(1, 10) AS i CREATE ({text: "+mebibyte+"})")
+		wantBill("a write of ten MiB in parts", 59, 61)
+		h := l.hold(transaction.TxSpec{})
+		h.mustRun("CREATE ({text: "+mebibyte+"}) RETURN 1", "[1]")
+		h.mustCommit()
+		wantBill("a transaction of a MiB", 5, 7)
+		must(l.T, l.at, l.key, "UNWIND range(1, 10000) AS i CREATE ()")
+		wantBill("10 000 operations", 10, 11)
+	}})
+}

@@ -20,15 +20,15 @@ type DryRun struct {
 	base  graph.VersionID
 	stamp graph.VersionID
 	out   *graph.Output
+
+	rewrittenBytes uint64
 }
 
 // Meta returns the metadata of the database version that the write produces.
 func (r *DryRun) Meta() graph.Meta { return r.out.Meta }
 
 // RewrittenBytes is graph.Output.RewrittenBytes.
-func (r *DryRun) RewrittenBytes(before graph.Meta) (uint64, error) {
-	return r.out.RewrittenBytes(before)
-}
+func (r *DryRun) RewrittenBytes() uint64 { return r.rewrittenBytes }
 
 // DryRun does a dry run of a write against its base version, which need not be applied yet (R12). built is the
 // version that the query's draft produced, or nil. A panic is returned as an error. If the cluster's feature level
@@ -43,6 +43,10 @@ func (m *StateMachine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (
 	if err != nil {
 		return nil, fmt.Errorf("dry run of a write: %w", err)
 	}
+	rewritten, err := out.RewrittenBytes(base.Meta())
+	if err != nil {
+		return nil, fmt.Errorf("dry run of a write: %w", err)
+	}
 	if m.FeatureLevel() >= command.LevelSizedWrites {
 		c.Size = &command.Size{Nodes: out.Meta.Nodes, Relationships: out.Meta.Relationships, Bytes: out.Meta.Bytes}
 	}
@@ -51,6 +55,8 @@ func (m *StateMachine) DryRun(c *command.GraphWrite, base, built *graph.Graph) (
 		base:  c.Changes.Base,
 		stamp: c.Changes.Stamp,
 		out:   out,
+
+		rewrittenBytes: rewritten,
 	}, nil
 }
 

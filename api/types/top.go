@@ -28,7 +28,7 @@ type TopTenant struct {
 
 	MonthRequests  uint64 `json:"month_requests" doc:"The request units of this month."`
 	MonthWrites    uint64 `json:"month_writes" doc:"The write units of this month."`
-	MonthComputeMs uint64 `json:"month_compute_ms" doc:"The time for which its queries were evaluated in this month."`
+	MonthComputeMs uint64 `json:"month_compute_ms" doc:"The compute_ms of its usage in this month."`
 
 	Shares Shares `json:"shares" doc:"The used part of each limit: 1 is all of it, and null means no limit."`
 }

@@ -73,7 +73,7 @@ type Totals struct {
 	RowsOut       uint64 `json:"rows_out" doc:"The rows of results."`
 	BytesIn       uint64 `json:"bytes_in" doc:"The bytes of requests."`
 	BytesOut      uint64 `json:"bytes_out" doc:"The bytes of responses."`
-	ComputeMs     uint64 `json:"compute_ms" doc:"The time for which queries were evaluated, without waiting for the log."`
+	ComputeMs     uint64 `json:"compute_ms" doc:"The time for which queries were evaluated, plus a price for storing writes. Waits do not count."`
 	StoragePeak   uint64 `json:"storage_peak_bytes" doc:"The most that the tenant has stored."`
 	StorageMean   uint64 `json:"storage_mean_bytes" doc:"Its storage, as the mean over time."`
 	UnknownUnits  uint64 `json:"unknown_requests" doc:"Request units that a lost node may have spent. They count against the limit, but are not billed."`

@@ -70,8 +70,8 @@
 //
 // Every slice is billed as compute_ms, whatever the outcome, except the slices of expiry. The first build of a new index is billed
 // too, by the node that ran its statement. It takes turns with other tenants' builds on one goroutine, and DROP INDEX ends it.
-// Storing and applying a write, loading a cold database with its indexes, and moving bytes over the network take no slices, and
-// are not billed as time.
+// Storing and applying a write take no slices, and are billed by the write's size (api/txn/writequeue/bill.go). Loading a cold database
+// with its indexes, and moving bytes over the network, take no slices and are not billed as time.
 //
 // A write pauses within the update of a search index, even within one text. A node that applies it leaves what takes more than half a
 // second to the background (graph/indexbehind.go).

@@ -91,12 +91,12 @@ func (q *writeQueue) claimForEvents(base, from, to graph.Meta) error {
 // of large properties, and a delete that updates a counter.
 const freeingRewriteBytes = 1 << 20
 
-// claimForRewrites claims room for the records that a write or its part stores again. The write has begun on base, and this part
-// on on. layered is nil, or sums up the parts: their records wait in a layer, and are all stored once more when that is merged.
-func (q *writeQueue) claimForRewrites(base, on graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
-	rewritten, err := dryRun.RewrittenBytes(on)
-	if err != nil || rewritten == 0 {
-		return err
+// claimForRewrites claims room for the records that a write or its part stores again. The write has begun on base.
+// layered is nil, or sums up the parts: their records wait in a layer, and are all stored once more when that is merged.
+func (q *writeQueue) claimForRewrites(base graph.Meta, dryRun *fsm.DryRun, layered *uint64) error {
+	rewritten := dryRun.RewrittenBytes()
+	if rewritten == 0 {
+		return nil
 	}
 	var later uint64
 	if layered != nil {

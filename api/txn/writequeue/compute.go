@@ -322,9 +322,9 @@ func (q *writeQueue) stageViolation(m *member, base *graph.Graph, stamp graph.Ve
 func (q *writeQueue) dryRun(m *member, write *command.GraphWrite, base, built *graph.Graph, large *largeWrite) (*member, *graph.Graph) {
 	dryRun, err := q.set.config.Machine.DryRun(write, base, built)
 	if err == nil && large != nil {
-		err = q.claimForRewrites(large.base.Meta(), base.Meta(), dryRun, &large.rewritten)
+		err = q.claimForRewrites(large.base.Meta(), dryRun, &large.rewritten)
 	} else if err == nil {
-		err = q.claimForRewrites(base.Meta(), base.Meta(), dryRun, nil)
+		err = q.claimForRewrites(base.Meta(), dryRun, nil)
 	}
 	if err == nil {
 		m.encoded, err = q.set.config.Machine.Encode(write)

@@ -164,7 +164,7 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 	if err != nil {
 		return next, err
 	}
-	if err := l.claimForRewrites(w.base.Meta(), p.On.Meta(), dryRun, &w.rewritten); err != nil {
+	if err := l.claimForRewrites(w.base.Meta(), dryRun, &w.rewritten); err != nil {
 		return next, err
 	}
 	encoded, err := machine.Encode(write)
@@ -172,6 +172,7 @@ func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
 		return next, err
 	}
 	machine.Offers().Offer(dryRun)
+	l.billStoring(w.ticket.job, encoded, p.Changes.Count, dryRun)
 	work.rest()
 	w.pending = append(w.pending, l.set.config.Node.ProposeAll(l.alive, [][]byte{encoded}, l.term)...)
 	w.number++

@@ -26,6 +26,7 @@ func (q *writeQueue) propose(b *batch) {
 		}
 		m.watch = machine.Watches().Add(m.write.Request, q.term)
 		machine.Offers().Offer(m.dryRun)
+		q.billStoring(m.ticket.job, m.encoded, m.write.Changes.Count, m.dryRun)
 		writes, commands = append(writes, m), append(commands, m.encoded)
 	}
 	if len(commands) > 0 {

@@ -92,9 +92,8 @@ func (r *rig) attackProcedure(t *testing.T, name string, arguments []string) {
 		}
 		query := "MATCH (n:Item) WITH collect(n) AS nodes MATCH path = ()-->() WITH nodes, path LIMIT 1 " +
 			"CALL " + name + "(" + strings.Join(values, ", ") + ")" + yield + " WITH count(*) AS rows RETURN rows / 0"
-		in := input{name: list}
 		call := request{http.MethodPost, "/cypher", `{"query":` + strconv.Quote(query) + `}`, jsonHeaders}
-		r.judge(t, in, len(call.body), r.connections, r.measure(slices.Repeat([]request{call}, r.connections)))
+		r.judge(t, len(call.body), r.connections, r.measure(slices.Repeat([]request{call}, r.connections)))
 		if !slices.Contains(arguments, "list") {
 			return
 		}
@@ -181,7 +180,6 @@ var placeArguments = []string{"database", "scope", "bookmark", "cursor", "embedd
 type tool struct {
 	Name        string
 	InputSchema *schema
-	Annotations struct{ ReadOnlyHint bool }
 }
 
 func (t tool) call(arguments string) string {

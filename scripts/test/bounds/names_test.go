@@ -64,7 +64,7 @@ func TestLongNames_StayWithinBounds(t *testing.T) {
 			call := request{http.MethodPost, "/cypher", `{"query":` + strconv.Quote(allEntities+query) + `}`, jsonHeaders}
 			t.Run(name, func(t *testing.T) {
 				r.t = t
-				r.judge(t, input{}, len(call.body), 2, r.measure([]request{call, call}))
+				r.judge(t, len(call.body), 2, r.measure([]request{call, call}))
 			})
 			r.t = t
 		}
@@ -114,7 +114,6 @@ func TestLongNames_StayWithinBoundsInToolsAndRoutes(t *testing.T) {
 	for _, tool := range r.tools() {
 		if size.IsLong() || tool.Name == "get_schema" {
 			in := fixed("plain", tool.call(tool.InputSchema.small(0)))
-			in.stores = !tool.Annotations.ReadOnlyHint
 			t.Run(tool.Name, func(t *testing.T) { r.attack(t, http.MethodPost, "/mcp", in) })
 		}
 	}

@@ -67,8 +67,6 @@ type input struct {
 	headers []string
 	// connections replaces that of the scale, unless it is 0.
 	connections int
-	// stores says that most of the work is to store data, which takes no time slices (api/txn/running/doc.go).
-	stores bool
 }
 
 // rig is a node with one tenant on the plan free, whose graph is nearly full and captures its changes.
@@ -138,7 +136,7 @@ func (r *rig) attack(t *testing.T, method, path string, in input) {
 			}
 		}
 		got := r.measure(requests)
-		r.judge(t, in, len(body), connections, got)
+		r.judge(t, len(body), connections, got)
 		return got
 	}
 	body := ""
@@ -167,7 +165,7 @@ func (o outcome) tooLarge() bool {
 		strings.Contains(o.sample, "disconnected before the request was complete")
 }
 
-func (r *rig) judge(t *testing.T, in input, bytes, connections int, o outcome) {
+func (r *rig) judge(t *testing.T, bytes, connections int, o outcome) {
 	t.Helper()
 	report := fmt.Sprintf("%d × %d KiB: %v, %d MiB, %v used, %v billed, %v after the cancellation: %q",
 		connections, bytes>>10, o.statuses, o.peakBytes>>20, o.used.Round(time.Millisecond), o.billed.Round(time.Millisecond), o.afterCancel.Round(time.Millisecond), o.sample)
@@ -179,7 +177,7 @@ func (r *rig) judge(t *testing.T, in input, bytes, connections int, o outcome) {
 		t.Errorf("more than %d MiB after %s", r.maxBytes>>20, report)
 	case o.afterCancel > maxAfterCancel:
 		t.Errorf("the work went on after %s", report)
-	case o.used >= minJudged && o.billed.Seconds() < minBilled*o.used.Seconds() && !in.stores:
+	case o.used >= minJudged && o.billed.Seconds() < minBilled*o.used.Seconds():
 		t.Errorf("too little is billed after %s", report)
 	default:
 		t.Log(report)

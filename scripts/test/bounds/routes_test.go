@@ -37,11 +37,6 @@ func (in input) with(headers ...string) input {
 	return in
 }
 
-func (in input) storing() input {
-	in.stores = true
-	return in
-}
-
 func fixed(name, body string) input { return input{name: name, body: func(int) string { return body }} }
 
 func url(path string) func(*rig) string { return func(*rig) string { return path } }
@@ -134,7 +129,7 @@ var routeInputs = map[string][]input{
 		fixed("shared selectors", `{"query":"WITH [i IN range(1, 100000) | 'points'] AS keys CALL db.cdc.earliest() YIELD id AS first `+
 			`CALL db.cdc.query(first, [i IN range(1, 8) | {select: 'n', changesTo: keys}]) YIELD id RETURN count(*)"}`),
 		fixed("decoded properties", `{"query":"MATCH (s:Series) RETURN size(keys(s))"}`),
-		fixed("large events", `{"query":"MATCH (s:Series) SET s.seen = rand()"}`).storing(),
+		fixed("large events", `{"query":"MATCH (s:Series) SET s.seen = rand()"}`),
 	),
 	"beginTransaction":    {unread},
 	"runStatement":        statements(`{"query":`, "}", inTransaction("/tx", "{}", "")),
