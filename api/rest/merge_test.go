@@ -403,20 +403,53 @@ func testMergeAsksAboutFiles(_ *testing.T, w *world) {
 	wantIn(w, w.want(w.ingest("merge&label=N", fmt.Sprintf(graph, "")), 400), "--empty delete")
 }
 
-func TestIngest_MergeIsNotComparedWithWhatAScriptWillChange(t *testing.T) {
+func TestIngest_DataIsNotComparedWithWhatAScriptWillChange(t *testing.T) {
 	cluster := apitest.StartWith(t, 1, apitest.Options{})
 	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
-	const tickets = "id,role\n10,\n"
+	const tickets, refusal = "id,role\n10,\n", "import the script by itself first"
+	const script, rename = "rename.cypher", "MATCH (n:Issue) SET n:Ticket, n.id = toString(n.id) REMOVE n:Issue;"
 	w.want(w.ingestFiles("", "issues.csv", "id,role\n10,admin\n"), 200)
-	rename := []string{"rename.cypher", "MATCH (n:Issue) SET n:Ticket REMOVE n:Issue;", "tickets.csv", tickets}
-	if got := w.ingestFiles("merge=id", rename...); got.Code != 400 || !strings.Contains(got.Body.String(), "--empty delete") {
-		t.Errorf("without options: %d %s", got.Code, got.Body)
+	for _, options := range []string{"", "merge=id", "merge=id&empty=delete&old_links=keep"} {
+		wantIn(w, w.want(w.ingestFiles(options, script, rename, "tickets.csv", tickets), 400), refusal)
 	}
-	if got := w.ingestFiles("merge=id", "schema.cypher", "CREATE INDEX FOR (t:Other) ON (t.x);", "others.csv", tickets); got.Code != 200 {
-		t.Errorf("after a script that changes no data: %d %s", got.Code, got.Body)
-	}
-	wantIn(w, w.want(w.ingestFiles("link=notes.csv=issue:ABOUT:Issue", rename[0], rename[1], "notes.csv", "id,issue\n1,10\n"), 400), "import the script by itself first")
-	if got := w.ingestFiles("merge=id&empty=delete&old_links=keep", rename...); got.Code != 200 || !strings.Contains(got.Body.String(), `"merged":1`) {
-		t.Errorf("with options: %d %s", got.Code, got.Body)
-	}
+	wantIn(w, w.want(w.ingestFiles("link=notes.csv=issue:ABOUT:Issue&column=id:long&column=issue:long", script, rename, "notes.csv", "id,issue\n1,10\n"), 400), refusal)
+	w.wantRows("MATCH (n) RETURN labels(n), n.id", `[[["Issue"],10]]`)
+
+	w.want(w.ingestFiles("merge=id", "schema.cypher", "CREATE INDEX FOR (t:Other) ON (t.x);\nCALL db.awaitIndexes();", "others.csv", tickets), 200)
+	w.want(w.ingestFiles("column=id:string", script, rename, "tickets.csv", "id\n11\n"), 200)
+	w.wantRows("MATCH (n:Ticket) RETURN n.id ORDER BY n.id", `[["10"],["11"]]`)
+}
+
+func TestIngest_MergeDoesNotChangeAKeyThatItLooksUp(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	w.wantRows("CREATE (:Person:Employee {no: 1, email: 'a@x'}), (:Person:Employee {no: 2, email: 'b@x'}), (:Employee {no: 3, email: 'c@x'})", "[]")
+	const options, tickets = "merge=employees.csv=no&merge=tickets.csv=id&id=employees.csv=no&link=tickets.csv=owner:HAS:Person.email", "id,owner\n7,a@x\n"
+	wantIn(w, w.want(w.ingestFiles(options, "employees.csv", "no,email\n1,b@x\n2,a@x\n", "tickets.csv", tickets), 400), "separate commands")
+	w.want(w.ingestFiles(options, "employees.csv", "no,email\n1,a@x\n3,d@x\n4,e@x\n", "tickets.csv", tickets), 200)
+	w.wantRows("MATCH (:Ticket)-->(p) RETURN p.no", "[[1]]")
+}
+
+func TestIngest_MergeAsksWhereTheIDOfAFormatIsStored(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	const both, alone = "~id,~label,id,name\nv1,A,v2,Ann\nv2,A,v1,Bob\n", "~id,~label,name\nv1,A,Anna\n"
+	const renamed = "merge&column=~id:string:_id"
+	wantIn(w, w.want(w.ingest("merge&old_labels=keep", both), 400), "~id:string:_id")
+	w.want(w.ingest("", both), 200)
+	wantIn(w, w.want(w.ingest("merge&old_labels=keep", alone), 400), "~id:string:_id")
+	wantIn(w, w.want(w.ingest("merge&label=A", `<graphml><node id="v1"/></graphml>`), 400), "--merge=_id")
+	w.want(w.ingest(renamed+"&old_labels=keep", both), 200)
+	w.want(w.ingest(renamed+"&old_labels=keep", alone), 200)
+	w.want(w.ingest("merge&old_labels=keep", "~id,~label,name\nv1,B,Cid\n"), 200)
+	w.wantRows("MATCH (n) RETURN n._id, n.name ORDER BY n.name", `[["v1","Anna"],["v2","Bob"],[null,"Cid"]]`)
+}
+
+func TestIngest_AsksWhichOfTwoColumnsIsALink(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	files := []string{"customers.csv", "number\n1\n2\n", "orders.csv", "id,customer_id,number\n7,1,2\n"}
+	wantIn(w, w.want(w.ingestFiles("id=customers.csv=number", files...), 400), "--link orders.csv=COLUMN:HAS_CUSTOMER:Customer")
+	w.want(w.ingestFiles("id=customers.csv=number&link=orders.csv=number:HAS_CUSTOMER:Customer", files...), 200)
+	w.wantRows("MATCH (:Order)-->(c) RETURN c.number", "[[2]]")
 }

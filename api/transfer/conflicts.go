@@ -11,6 +11,7 @@ import (
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/api/transfer/source"
 	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -30,7 +31,7 @@ type conflicts struct {
 	rows   int          // in probes
 	bytes  int
 	first  [subjects]*record.Fault // conflict of each kind; nil for none
-	// afterScript says that a statement of the import will have changed the database, so its present state answers no question.
+	// afterScript says that a script of the import will have changed the database, so its present state answers no question.
 	afterScript bool
 }
 
@@ -43,14 +44,17 @@ const (
 	lostKeys                    // other links, which may have been made from a value that the row changes
 	oldLabels                   // which the row lacks
 	oldEnds                     // of a relationship with the row's key
+	changedKeys                 // by which the import looks up stored nodes
+	renamedKeys                 // that an earlier import has stored as _id
 	subjects
 )
 
-// answers has, by subject, the options that make its query unnecessary.
-var answers = [subjects]string{
-	storedValues: "--empty keep or --empty delete", oldLinks: "--old-links keep or --old-links delete", lostKeys: keepLinks,
-	oldLabels: "--old-labels keep or --old-labels delete", oldEnds: keepLinks,
-}
+// The options that make a query unnecessary.
+const (
+	emptyOptions     = "--empty keep or --empty delete"
+	oldLinksOptions  = "--old-links keep or --old-links delete"
+	oldLabelsOptions = "--old-labels keep or --old-labels delete"
+)
 
 // probeShape is what the records of one query have in common.
 type probeShape struct {
@@ -59,8 +63,10 @@ type probeShape struct {
 	relationship string
 	key          string // of x
 	subject      subject
-	endLabel     string // for oldLinks; "" for any
-	anyType      bool   // for oldEnds
+	endLabel     string        // for oldLinks; "" for any
+	anyType      bool          // for oldEnds
+	lookup       source.Lookup // for changedKeys
+	keyAdvice    string        // for renamedKeys
 }
 
 // probe has the records of one query.
@@ -76,7 +82,7 @@ type suspect struct {
 	line  int
 	empty []string
 	kept  [][2]string // the label and the spelling of the key of a link's ends
-	// row is a copy of the record, for lostKeys and oldLabels.
+	// row is a copy of the record, for lostKeys, changedKeys and oldLabels.
 	row record.Record
 }
 
@@ -117,11 +123,14 @@ func (k mergeKey) node(variable string) string {
 	return "(" + variable + ":" + ast.QuoteName(k.label) + ")"
 }
 
-// checkOrder sees every record. It refuses to find nodes in the database if a statement of the same import changes that first.
+// errAfterScript refuses data whose meaning depends on what the database holds, if a script of the same import changes that first.
+var errAfterScript = errors.New("the types, keys and values of the data are compared with the database, which an earlier script of this import changes: import the script by itself first")
+
+// checkOrder sees every record.
 func (c *conflicts) checkOrder(r *record.Record) error {
-	c.afterScript = c.afterScript || r.Kind == record.Statement
-	if lookups := c.im.plan.Lookups; c.afterScript && r.Kind == record.Relationship && len(lookups) > 0 {
-		return fmt.Errorf("relationships refer to %s, which a script may change before they are written: import the script by itself first", lookups[0].Space)
+	c.afterScript = c.afterScript || r.Kind == record.Statement && !r.OnlyReads
+	if c.afterScript && r.Kind <= record.Relationship && c.im.readsDatabase {
+		return errAfterScript
 	}
 	return nil
 }
@@ -132,8 +141,7 @@ func (c *conflicts) add(shape probeShape, keys [3]value.Value, s *suspect) error
 		return nil
 	}
 	if c.afterScript {
-		c.report(shape.subject, s, "a script runs before this row, so the merge cannot be compared with the database: import the script first, or say %s", answers[shape.subject])
-		return nil
+		return errAfterScript
 	}
 	p := c.probes[shape]
 	if p == nil {
@@ -191,6 +199,15 @@ func (c *conflicts) addEntity(m *merger, e entry) (err error) {
 		c.bytes += e.storageBytes / answerFactor
 		add(lostKeys, suspect{empty: empty, row: record.Record{Keys: slices.Clone(e.Keys), Values: slices.Clone(e.Values), Links: e.Links, OnlyLinks: e.OnlyLinks}})
 	}
+	for _, l := range c.im.plan.Lookups {
+		if isNode && mayChangeKey(e.Record, l) {
+			shape.lookup, c.bytes = l, c.bytes+e.storageBytes/answerFactor
+			add(changedKeys, suspect{empty: empty, row: record.Record{Keys: slices.Clone(e.Keys), Values: slices.Clone(e.Values)}})
+		}
+	}
+	if shape.keyAdvice = e.KeyAdvice; e.KeyAdvice != "" {
+		add(renamedKeys, suspect{})
+	}
 	return err
 }
 
@@ -211,6 +228,7 @@ func (c *conflicts) ask() error {
 	for _, shape := range c.shapes {
 		finders := [subjects]func(probeShape, *probe) error{
 			storedValues: c.findValue, oldLinks: c.findLink, lostKeys: c.findLostKeys, oldLabels: c.findLabel, oldEnds: c.findEnds,
+			changedKeys: c.findChangedKeys, renamedKeys: c.findRenamedKeys,
 		}
 		if err := finders[shape.subject](shape, c.probes[shape]); err != nil {
 			return err
@@ -247,8 +265,8 @@ func (c *conflicts) findValue(shape probeShape, p *probe) error {
 			keys = strings.TrimSuffix(keys, "null") + "x." + ast.QuoteName(shape.key)
 		}
 	}
-	advice := answers[storedValues]
-	rows, err := c.query(advice, fmt.Sprintf("%s WITH [%s, [k IN %s WHERE %s[k] <> '']] AS row WHERE row[3] <> [] RETURN collect(row)", match, keys, p.propertyList(), entity))
+	advice := emptyOptions
+	rows, err := c.query("say "+advice, fmt.Sprintf("%s WITH [%s, [k IN %s WHERE %s[k] <> '']] AS row WHERE row[3] <> [] RETURN collect(row)", match, keys, p.propertyList(), entity))
 	for _, row := range rows {
 		s := p.rows[[3]string{spelling(row[0]), spelling(row[1]), spelling(row[2])}]
 		for _, name := range row[3].List() {
@@ -261,11 +279,11 @@ func (c *conflicts) findValue(shape probeShape, p *probe) error {
 }
 
 func (c *conflicts) findLink(shape probeShape, p *probe) error {
-	advice := answers[oldLinks]
+	advice := oldLinksOptions
 	if shape.endLabel == "" {
 		advice += ", which needs --label with a label that all nodes of the link's table have"
 	}
-	rows, err := c.query(advice, fmt.Sprintf("%s MATCH (a)-[:%s]->%s RETURN collect([%s, %s, labels(b), id(b)])",
+	rows, err := c.query("say "+advice, fmt.Sprintf("%s MATCH (a)-[:%s]->%s RETURN collect([%s, %s, labels(b), id(b)])",
 		shape.match(p), ast.QuoteName(shape.relationship), mergeKey{label: shape.endLabel}.node("b"), shape.a.of("a"), shape.b.of("b")))
 	for _, row := range rows {
 		s := p.rows[[3]string{spelling(row[0])}]
@@ -278,8 +296,8 @@ func (c *conflicts) findLink(shape probeShape, p *probe) error {
 }
 
 func (c *conflicts) findLabel(shape probeShape, p *probe) error {
-	advice := answers[oldLabels]
-	rows, err := c.query(advice, fmt.Sprintf("%s UNWIND labels(a) AS label RETURN collect([%s, label])", shape.match(p), shape.a.of("a")))
+	advice := oldLabelsOptions
+	rows, err := c.query("say "+advice, fmt.Sprintf("%s UNWIND labels(a) AS label RETURN collect([%s, label])", shape.match(p), shape.a.of("a")))
 	for _, row := range rows {
 		if s := p.rows[[3]string{spelling(row[0])}]; s != nil && !slices.Contains(s.row.Names, row[1].Str()) {
 			c.report(oldLabels, s, "the node has the label %s in the database, but not here: say %s", row[1].Str(), advice)
@@ -294,7 +312,7 @@ func (c *conflicts) findEnds(shape probeShape, p *probe) error {
 	if shape.anyType {
 		pattern = "x"
 	}
-	rows, err := c.query(keepLinks, fmt.Sprintf("MATCH (a)-[%s]->(b) WHERE %s IN %s RETURN collect([%s, %s, %[2]s, type(x), labels(a) + '', labels(b) + ''])",
+	rows, err := c.query("say "+keepLinks, fmt.Sprintf("MATCH (a)-[%s]->(b) WHERE %s IN %s RETURN collect([%s, %s, %[2]s, type(x), labels(a) + '', labels(b) + ''])",
 		pattern, key, list(p.keys[2]), shape.a.of("a"), shape.b.of("b")))
 	found, others := map[*suspect]bool{}, map[string]bool{}
 	for _, row := range rows {
@@ -325,12 +343,12 @@ func (c *conflicts) report(about subject, s *suspect, format string, arguments .
 	}
 }
 
-// query returns the lists in the list that a query returns. advice names the options that make it unnecessary.
+// query returns the lists in the list that a query returns. advice says what makes it unnecessary.
 func (c *conflicts) query(advice, text string) (rows [][]value.Value, err error) {
 	c.im.config.Rest()
 	encoded, err := c.im.config.Target.Inspect(c.ctx, text)
 	if refused, ok := errors.AsType[*apierror.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {
-		return nil, fmt.Errorf("the merge cannot be compared with the database (%s): say %s", refused.Detail, advice)
+		return nil, fmt.Errorf("the merge cannot be compared with the database (%s): %s", refused.Detail, advice)
 	} else if err != nil {
 		return nil, err
 	}

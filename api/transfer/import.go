@@ -96,6 +96,8 @@ type Import struct {
 	stored map[string]*space
 	kept   *spool // by Check, for Write; nil for none
 	grown  int64  // the memory that a pass has been granted; the next one takes its place
+	// readsDatabase says that the plan depends on stored types or keys.
+	readsDatabase bool
 }
 
 // New prepares an import.
@@ -109,7 +111,7 @@ func New(ctx context.Context, plan *source.Plan, c Config) (_ *Import, err error
 	if plan.Merge && c.Skip && plan.IgnoredLink != "" { // only the stored value shows that the database has refused a row
 		return nil, fmt.Errorf("a row that the database refuses would still change its links, because the column %s is not stored: store it, or say --on-error stop", plan.IgnoredLink)
 	}
-	im := &Import{plan: plan, config: c, stored: map[string]*space{}}
+	im := &Import{plan: plan, config: c, stored: map[string]*space{}, readsDatabase: len(plan.Lookups) > 0}
 	if err := im.adoptTypes(ctx); err != nil {
 		return nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/hivellm/nexus/api/transfer/source"
-	"github.com/hivellm/nexus/graph/cypher/ast"
 )
 
 // node is the number of a node among those of the import or, with the bit stored, its id in the database.
@@ -104,19 +103,20 @@ func (s *space) find(key string) (n node, found bool) {
 // lookupPage is how many keys one query reads.
 const lookupPage = 100_000
 
+// keyNames returns the expression for the properties of a node n that a look-up reads.
+func keyNames(l source.Lookup) string {
+	if l.Property != "" {
+		return quotedList([]string{l.Property})
+	}
+	return "[k IN keys(n) WHERE replace(toLower(k), '_', '') IN ['id'] + [l IN labels(n) | toLower(l) + 'id']]"
+}
+
 // lookUp reads the keys of nodes in the database.
 func (im *Import) lookUp(ctx context.Context, l source.Lookup) (*space, error) {
-	label, names := "", "[k IN keys(n) WHERE replace(toLower(k), '_', '') IN ['id'] + [l IN labels(n) | toLower(l) + 'id']]"
-	if l.Label != "" {
-		label = ":" + ast.QuoteName(l.Label)
-	}
-	if l.Property != "" {
-		names = quotedList([]string{l.Property})
-	}
 	found := newSpace()
 	for from := uint64(0); ; {
-		row, err := im.config.Target.Query(ctx, "MATCH (n"+label+") WHERE id(n) >= "+strconv.FormatUint(from, 10)+
-			" WITH n ORDER BY id(n) LIMIT "+strconv.Itoa(lookupPage)+" WITH n, [k IN "+names+" | coalesce(toStringOrNull(n[k]), '')] AS own "+
+		row, err := im.config.Target.Query(ctx, "MATCH "+mergeKey{label: l.Label}.node("n")+" WHERE id(n) >= "+strconv.FormatUint(from, 10)+
+			" WITH n ORDER BY id(n) LIMIT "+strconv.Itoa(lookupPage)+" WITH n, [k IN "+keyNames(l)+" | coalesce(toStringOrNull(n[k]), '')] AS own "+
 			"RETURN collect(id(n)), collect(coalesce(own[0], '')), true IN collect(any(k IN own WHERE k <> own[0]))")
 		if err != nil {
 			return nil, err

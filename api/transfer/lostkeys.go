@@ -14,7 +14,7 @@ import (
 const keepLinks = "--old-links keep"
 
 func (c *conflicts) findLostKeys(shape probeShape, p *probe) error {
-	rows, err := c.query(keepLinks, fmt.Sprintf("%s MATCH (a)-[x]->(b) WITH a, collect(DISTINCT [type(x), labels(b)]) AS links "+
+	rows, err := c.query("say "+keepLinks, fmt.Sprintf("%s MATCH (a)-[x]->(b) WITH a, collect(DISTINCT [type(x), labels(b)]) AS links "+
 		"RETURN collect([%s, links, [k IN %s WHERE a[k] IS NOT NULL | [k, a[k]]]])", shape.match(p), shape.a.of("a"), p.propertyList()))
 	for _, row := range rows {
 		s := p.rows[[3]string{spelling(row[0])}]

@@ -33,6 +33,7 @@ var beyondTheKey = []apierror.Code{apierror.FunctionNotAllowed, apierror.QueryLi
 // adoptTypes makes the plan agree with the types in the database. A key that may only import still can, with a note.
 func (im *Import) adoptTypes(ctx context.Context) error {
 	return im.plan.AdoptTypes(func(o source.Owner, properties []string) (map[string][]value.Kind, error) {
+		im.readsDatabase = true
 		kinds, err := storedKinds(ctx, im.config.Target, o, properties)
 		if refused, ok := errors.AsType[*apierror.Error](err); ok && slices.Contains(beyondTheKey, refused.Code) {
 			im.plan.Notes = append(im.plan.Notes, fmt.Sprintf("some types were not compared with those that the database has for %s: %s", o.Name, refused.Detail))

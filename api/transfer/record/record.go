@@ -59,6 +59,8 @@ type Record struct {
 	Creates Kind
 	// BeginsStep marks the first statement in a transaction or after one. Whole marks the statements of a transaction that must not be divided.
 	BeginsStep, Whole bool
+	// OnlyReads marks a statement that changes nothing.
+	OnlyReads bool
 	// Key names a node, if its Text is not empty. From and To name the ends of a relationship.
 	Key, From, To Key
 	// Table is set where one row makes a node and its relationships. These start at the node of the same Table and Line, and
@@ -70,6 +72,9 @@ type Record struct {
 	Implied bool
 	// MergeKey is the property by which the entity is found in the database, to merge it or to tell that it is there already.
 	MergeKey string
+	// KeyAdvice is set for a merged node whose key is the id of its format, which an earlier import may have stored as _id. It names the options
+	// that say where the id is.
+	KeyAdvice string
 	// Replaces makes a relationship a request to compare the links of a row with those that its node has. Nothing is written for it.
 	Replaces *OldLinks
 	// LinkCells has pairs of a property and its value, for the columns of a merged row that have links. Its node has them unless the database

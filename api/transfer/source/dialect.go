@@ -91,6 +91,11 @@ func (t *table) assignDialectRole(c *column, role string, header []string) error
 	return t.assign(c, role, id, nil)
 }
 
+// mergesByNeptuneID reports whether a merge finds the nodes by ~id, and no option has named its property.
+func (t *table) mergesByNeptuneID() bool {
+	return t.plan.Merge && t.dialect == neptune && t.key != nil && !t.key.renamed && t.mergeProperty == t.key.property
+}
+
 // parseNeptuneList reads a list in which a backslash keeps a separator from separating.
 func (t *table) parseNeptuneList(c *column, text string) (value.Value, error) {
 	const separator = "\x00"

@@ -120,7 +120,9 @@ func (s *shaper) Record(r *record.Record) error {
 		if key := s.file.defaultKey; s.file.plan.Merge && s.mergeKey == "" && key != "" && slices.Contains(r.Keys, "_"+key) {
 			return fmt.Errorf("either %s or _%[1]s may be the key of the nodes: say --merge=%[1]s or --merge=_%[1]s", key)
 		}
-		s.node(r)
+		if s.node(r); s.file.plan.Merge && s.mergeKey == "" && r.MergeKey == "id" {
+			r.KeyAdvice = "--merge=id if id is the key, or else declare a key called id in the file, as the earlier one did, and say --merge=_id"
+		}
 	case record.Relationship:
 		if s.relationship(r); r.Names[0] == "" {
 			return s.Fault(record.Faultf(r.Line, 0, `the relationship has no type: give it a "label", or say --type TYPE`))

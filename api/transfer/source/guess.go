@@ -123,7 +123,9 @@ func (t roleFinder) guessRelationships() error {
 		if err := doubtMergeKey(t.table, keyed); err != nil {
 			return err
 		}
-		t.guessLinks(keyed)
+		if err := t.guessLinks(keyed); err != nil {
+			return err
+		}
 		from, to := t.edgeList()
 		switch {
 		case given > 0 || t.key != nil || t.given.one("label") != "" && from == nil:
@@ -158,7 +160,7 @@ func doubtMergeKey(t *table, keyed []*table) error {
 	}
 	keyless := *t
 	keyless.key = nil
-	if keyless.roles().guessLinks(keyed); len(keyless.links) == 2 {
+	if keyless.roles().guessLinks(keyed) == nil && len(keyless.links) == 2 {
 		return askWhetherEnds(t, keyless.links[0], keyless.links[1])
 	}
 	return nil
@@ -210,23 +212,29 @@ func (t roleFinder) guessEnds(keyed []*table) error {
 	return nil
 }
 
-func (t roleFinder) guessLinks(keyed []*table) {
+// guessLinks makes a link of each column that is named like another table's key. If two columns are, it returns the question.
+func (t roleFinder) guessLinks(keyed []*table) (doubt error) {
 	for _, other := range keyed {
-		label := other.labels[0]
-		c := t.column(label + "id")
-		if c == nil && sheet.Fold(other.key.name) != "id" {
-			c = t.column(other.key.name)
+		label, linkType := other.labels[0], "HAS_"+strings.ToUpper(other.labels[0])
+		names := []string{label + "id"}
+		if sheet.Fold(other.key.name) != "id" {
+			names = append(names, other.key.name)
 		}
-		if c != nil && c != t.key && c.property != "" && !slices.ContainsFunc(t.links, func(l *column) bool { return l.at == c.at }) {
-			t.link(c, "HAS_"+strings.ToUpper(label), label)
+		found := slices.DeleteFunc(t.columnsLike(names...), func(c *column) bool { return c == t.key || c.property == "" })
+		switch {
+		case len(found) == 0, slices.ContainsFunc(t.links, func(l *column) bool { return slices.Contains(found, t.columns[l.at]) }):
+		case len(found) > 1:
+			doubt = fmt.Errorf("either %s or %s may name a node of %s: say --link %sCOLUMN:%s:%[3]s for each that does, or --link %[4]snone", found[0].name, found[1].name, label, t.optionScope(), linkType)
+		default:
 			t.plan.Guessed = true
-			for _, again := range t.columns {
-				if again.repeats == c && again != t.key {
-					t.link(again, "HAS_"+strings.ToUpper(label), label)
+			for _, c := range t.columns {
+				if c == found[0] || c.repeats == found[0] && c != t.key {
+					t.link(c, linkType, label)
 				}
 			}
 		}
 	}
+	return doubt
 }
 
 func (t roleFinder) guessType(edgeList bool) {

@@ -265,7 +265,10 @@ func (t *table) settleMerge() error {
 	case t.mergeKey() != "" && t.plain && t.given.one("id") == "":
 		return fmt.Errorf("the table stores no column %s to merge its nodes by: give each file its own key, as in --merge=%sCOLUMN", t.mergeKey(), t.optionScope())
 	case t.key != nil && t.key.property != "":
-		t.mergeProperty = t.key.property
+		if t.mergeProperty = t.key.property; t.mergesByNeptuneID() && t.mergeProperty != "id" {
+			return errors.New("the file has both ~id and id, so an earlier import may have stored ~id as _id or as id: " +
+				"say --column '~id:string:_id', or --column '~id:string:id' with --column id:string:PROPERTY")
+		}
 	default:
 		return errors.New("the nodes have no stored id to merge them by: name a column with --merge=COLUMN")
 	}

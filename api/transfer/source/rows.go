@@ -75,6 +75,9 @@ func (t *table) readRows(text io.Reader, sink Sink) error {
 		if fault := t.convert(&r, cells); fault != nil {
 			return sink.Fault(fault)
 		}
+		if t.mergesByNeptuneID() {
+			r.KeyAdvice = "--column '~id:string:_id' or --column '~id:string:id'"
+		}
 		if r.Kind == record.Relationship && t.createsEnds && r.From.Text != "" && r.To.Text != "" {
 			if err := t.from.implied.give(sink, &end, line, r.From); err != nil {
 				return err

@@ -150,6 +150,7 @@ func takeStatement(r *record.Record, text string, column int, pace cypher.Checkp
 	case query.Kind() == cypher.KindSchemaWrite:
 		r.Kind = record.Schema
 	}
+	r.OnlyReads = query.Kind() == cypher.KindRead
 	for _, name := range query.Parameters() {
 		if _, found := slices.BinarySearch(r.Keys, name); !found {
 			return record.Faultf(r.Line, column, "the parameter $%s has no value", name)
