@@ -261,6 +261,7 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 		if news.Cell != b.state.cells.Self && b.mayBeStandIn(b.readRecord(news.Tenant)) {
 			b.recordDeletion(news.Tenant)
 		}
+		b.passRoutesToElder(news.Tenant)
 	}
 	// In a restored home, a tenant of the backup may have had a route when another one first published it.
 	again := b.state.cells.Unconfirmed && b.atLevel(command.LevelKeyOrigins)
@@ -303,6 +304,19 @@ func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, r
 		return history.Precedes(news.Tenant, holder.Tenant)
 	}
 	return history.precedesAtAnyFork(news.Tenant, holder.Tenant)
+}
+
+// passRoutesToElder follows the deletion or divergence of a stand-in. If it published before its elder, it has had their common routes.
+func (b *directoryBatch) passRoutesToElder(standIn tenancy.ID) {
+	elder := readRoster(b.batchContext, func(r *roster) tenancy.ID { return r.eldest(standIn) })
+	if elder == standIn || !b.atLevel(command.LevelIdentities) {
+		return
+	}
+	for _, route := range b.placement(elder).Routes {
+		if b.placementOf(route).Cell == 0 {
+			b.setRoute(route, elder)
+		}
+	}
 }
 
 // suspendRival follows the publication of a forgotten tenant whose user, or whose first key, another tenant has kept. The home knew only

@@ -17,8 +17,8 @@ type History struct {
 	Root string
 	// Term is the Raft term of the fork. Writes since then have later ones.
 	Term uint64
-	// OutdatedTerm is the Term of the last restore, or of the first recovery if there was no restore. Since then the cluster may have
-	// served outdated copies of tenants, so the writes of later terms may exist nowhere else.
+	// OutdatedTerm is the Term of the last restore, or 0. A backup has the writes up to that term, and later ones may exist nowhere else.
+	// A recovery does not count, because the recovered disk may have writes that the cluster which replaced it has never seen.
 	OutdatedTerm uint64
 	// FirstTenant and FirstEpoch are above the tenant numbers and the epochs of moves that the lost history has given out.
 	FirstTenant, FirstEpoch uint64
@@ -80,7 +80,7 @@ func (b *clusterBatch) beginHistory(nowMs int64, fromBackup bool) {
 	h.EarlierFirstTenants[0] = h.FirstTenant
 	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
 	b.records.System().Set(store.Cluster, forkSuffix, encodeSystemRecord(forkFields, h.fields))
-	if fromBackup || h.OutdatedTerm == 0 {
+	if fromBackup {
 		h.OutdatedTerm = h.Term
 	}
 	b.records.System().Set(store.Cluster, earlierForksSuffix, encodeSystemRecord(1+earlierForks, h.earlierFields))

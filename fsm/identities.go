@@ -242,10 +242,16 @@ func (d Directory) HasElder(id tenancy.ID) (bool, error) {
 	return consult(d, func(r *roster) bool { return r.hasElder(id) })
 }
 
-func (r *roster) hasElder(id tenancy.ID) bool {
-	return slices.ContainsFunc(r.storedIDs(r.storedRecord(id).Identity), func(other tenancy.ID) bool {
-		return other.Compare(id) < 0 && r.standing(other).State == StatePlaced
-	})
+func (r *roster) hasElder(id tenancy.ID) bool { return r.eldest(id) != id }
+
+// eldest returns the earliest id under which a cell has a tenant's identity, which may be the id itself.
+func (r *roster) eldest(id tenancy.ID) tenancy.ID {
+	for _, other := range r.storedIDs(r.storedRecord(id).Identity) { // in ascending order
+		if other.Compare(id) < 0 && r.standing(other).State == StatePlaced {
+			return other
+		}
+	}
+	return id
 }
 
 // NameHolder returns the tenant that has a name, also a lost one; zero if there is none.

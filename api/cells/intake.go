@@ -60,6 +60,10 @@ type intake struct {
 func newIntake(c *Config, l *links, n *nodes) *intake {
 	in := &intake{Config: c, nodes: n, claims: map[tenancy.ID]claim{}}
 	askRoom.serve(l, func(ctx context.Context, _ tenancy.CellID, wanted claim) (offer, error) {
+		if residence, _ := c.Machine.Registry().Residence(wanted.Tenant); residence.Phase == tenancy.PhaseDiverged {
+			return offer{}, apierror.New(apierror.Conflict, `Cell %s keeps a diverged copy of tenant %s: export it if you need it, and delete it with "nexus cell discard %[1]s %[2]s"`,
+				c.nameOf(c.cells().Self), wanted.Tenant)
+		}
 		return offer{
 			ClaimedBytes: in.claim(wanted), Space: n.space(ctx), Level: c.Machine.FeatureLevel(), StoredBytes: c.Machine.DiskUsage(),
 			MaxDatabaseBytes: c.maxDatabaseBytes(),

@@ -2,6 +2,7 @@ package virtual
 
 import (
 	"net/http"
+	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -138,5 +139,47 @@ func TestCells_AUserNeverGetsTheWrongOneOfTwoTenants(t *testing.T) {
 			s.rejoin(west)
 			s.wantNodes(key.Key, 1)
 		})
+	})
+}
+
+func TestCells_ARecoveredDiskKeepsWritesThatItsReplacementLacked(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, key := s.tenantIn(home, "shop", "east")
+		earlier := east.copyOf(t)
+		east.must(t, key.Key, "CREATE (:OnlyOnThisDisk)")
+		disk := east.copyOf(t)
+		east.recoverFrom(t, earlier)
+		time.Sleep(untilSilent)
+		s.move(shop.ID, home)
+		east.recoverFrom(t, disk)
+		time.Sleep(untilSilent)
+		s.wantDoctor("east keeps diverged copies", true)
+		s.says(home, "GET /admin/tenants/"+shop.ID+"/export", "", `^200`, types.HeaderCell, "east")
+		s.wantNodes(key.Key, 0)
+		s.says(home, "POST /admin/tenants/"+shop.ID+"/move", `{"to":"east"}`, `^409.*nexus cell discard east `+shop.ID)
+	})
+}
+
+func TestCells_KeysFollowAForgottenTenantThatJoinsAfterItsStandIn(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		abroad := newService(t, 1)
+		here, there := commandLine{s: s, via: home}, commandLine{s: abroad, via: abroad.cells[0]}
+		earlierHome, earlierEast, west := home.copyOf(t), east.copyOf(t), s.addCell("west")
+		sameHome := t.TempDir()
+		check(t, os.CopyFS(sameHome, os.DirFS(earlierHome)))
+		_, key := abroad.tenantIn(abroad.cells[0], "shop", "")
+		file := there.save("tenant", "export", "shop")
+		here.bringBack(file, "--cell", "west")
+		west.must(t, key.Key, "CREATE (:InTheOriginal)")
+		west.isolate()
+		s.forgetLastCell(t, earlierHome, earlierEast)
+		here.bringBack(file, "--cell", "east")
+		home.recoverFrom(t, sameHome)
+		time.Sleep(untilSilent)
+		west.Links.Heal(west.Nodes[0].Name)
+		s.rejoin(west)
+		here.run(0, "tenant", "resume", "shop")
+		time.Sleep(5 * time.Second)
+		s.wantNodes(key.Key, 1)
 	})
 }

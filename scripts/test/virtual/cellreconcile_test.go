@@ -62,9 +62,9 @@ func TestCells_KeepBothCopiesThatTookWrites(t *testing.T) {
 		}
 		s.wantNodes(newKey.Key, 0)
 		s.says(home, "GET /admin/cells", "", `"labels":\["plan:pro"\]`)
-		s.says(east, "GET /cluster/doctor", "", `home keeps diverged copies[^"]* 2 tenants: `+written.ID+" "+second+`"`)
+		s.says(east, "GET /cluster/doctor", "", `home keeps diverged copies[^"]* 3 tenants: `+written.ID+" "+idle.ID+" "+second+`"`)
 		s.says(east, "POST /admin/tenants/"+written.ID+"/resolve", `{"action":"discard"}`, `^404`)
-		for _, id := range []string{written.ID, second} {
+		for _, id := range []string{written.ID, idle.ID, second} {
 			s.says(east, "GET /admin/tenants/"+id+"/export", "", `^200`, types.HeaderCell, "home")
 			s.says(east, "POST /admin/tenants/"+id+"/resolve", `{"action":"discard"}`, `^204`, types.HeaderCell, "home")
 			s.says(east, "GET /admin/tenants/"+id+"/export", "", `^404`, types.HeaderCell, "home")
