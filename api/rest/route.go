@@ -281,7 +281,7 @@ var routes = []route{
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores/:restore/import", permission: tenancy.PermissionTenantWrite, handle: on(restoreHandlers.fill),
 		doc: openapi.Describe("fillRestore", "Import a chunk into a prepared database").Query("database").TakesMedia(mediaBinary).Returns(200, types.Copy{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores/:restore/swap", permission: tenancy.PermissionTenantWrite, handle: on(restoreHandlers.swap),
-		doc: openapi.Describe("swapRestore", "Make prepared or replaced databases the live ones").Query("exact_keep").Takes(types.SwapRequest{}).Returns(200, types.Restore{})},
+		doc: openapi.Describe("swapRestore", "Make replaced databases the live ones again").Query("exact_keep").Takes(types.SwapRequest{}).Returns(200, types.Restore{})},
 	{method: http.MethodPost, path: "/admin/tenants/:id/restores/:restore/admit", permission: tenancy.PermissionTenantWrite, handle: on(restoreHandlers.admit),
 		doc: openapi.Describe("admitTenantImport", "Make a filled import take effect").TakesMedia(mediaBinary).Returns(200, types.ImportedTenant{})},
 	{method: http.MethodDelete, path: "/admin/tenants/:id/restores/:restore", permission: tenancy.PermissionTenantWrite, handle: on(restoreHandlers.discard),
