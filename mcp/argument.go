@@ -138,8 +138,8 @@ func (k kind) checkItems(at string, items []value.Value) error {
 		return fmt.Errorf("%s has %d items, but at most %d are allowed", at, len(items), k.max)
 	}
 	for i, item := range items {
-		if err := k.items.check(fmt.Sprintf("%s[%d]", at, i), item); err != nil {
-			return err
+		if k.items.check("", item) != nil { // to name each item would take longer than to check it
+			return k.items.check(fmt.Sprintf("%s[%d]", at, i), item)
 		}
 	}
 	return nil
@@ -191,11 +191,14 @@ func clip(s string) string {
 // arguments are the checked arguments of a call.
 type arguments struct{ members *value.Map }
 
+// decodedBytes is the memory of a parsed value, beside its text.
+const decodedBytes = 64
+
 // readArguments parses and checks the arguments of a call. Absent ones count as an empty object.
 func readArguments(raw json.RawMessage, fields []field, grow func(int64) error) (_ arguments, err error) {
 	v := value.Null
 	if len(raw) > 0 {
-		if v, err = value.FromJSONWith(raw, func() error { return grow(0) }); err != nil {
+		if v, err = value.FromJSONWith(raw, func() error { return grow(value.LookEvery * decodedBytes) }); err != nil {
 			return arguments{}, fmt.Errorf("arguments: %w", err)
 		}
 	}
@@ -205,9 +208,16 @@ func readArguments(raw json.RawMessage, fields []field, grow func(int64) error) 
 	if v, err = coerceArguments(v, fields, grow); err != nil {
 		return arguments{}, err
 	}
+	copied := 0
+	step := func() error {
+		if copied++; copied%value.LookEvery != 0 {
+			return nil
+		}
+		return grow(value.LookEvery * 2 * decodedBytes) // with the names of members
+	}
 	for _, f := range fields { // the parameters of a query stay as they are: it has date()
 		if given := member(v, f.name); given.Depth() > 1 && f.name != fieldValues.name {
-			if given, err = withDates(given); err != nil {
+			if given, err = withDates(given, step); err != nil {
 				return arguments{}, err
 			}
 			v = withMember(v, f.name, given)

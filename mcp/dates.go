@@ -17,13 +17,15 @@ func parseTemporal(kind value.Kind, text string) (value.Value, error) {
 	return value.ParseTemporal(kind, text)
 }
 
-// withDates replaces these objects anywhere in a value.
-func withDates(v value.Value) (_ value.Value, err error) {
-	switch {
+// withDates replaces these objects anywhere in a value. It calls step for each value that it copies, and stops at its error.
+func withDates(v value.Value, step func() error) (_ value.Value, err error) {
+	switch err = step(); {
+	case err != nil:
+		return v, err
 	case v.Kind() == value.KindList && v.Depth() > 1:
 		items := make([]value.Value, len(v.List()))
 		for i := 0; i < len(items) && err == nil; i++ {
-			items[i], err = withDates(v.List()[i])
+			items[i], err = withDates(v.List()[i], step)
 		}
 		return value.List(items), err
 	case v.Kind() != value.KindMap:
@@ -38,7 +40,7 @@ func withDates(v value.Value) (_ value.Value, err error) {
 			}
 			return v, nil
 		}
-		inner, err = withDates(inner)
+		inner, err = withDates(inner, step)
 		members.Set(name, inner)
 	}
 	return value.MapOf(members.Map()), err

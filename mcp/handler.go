@@ -229,6 +229,7 @@ type work struct {
 	connected      string   // the database of the URL; "" for none
 	reads          bool     // only reading is allowed
 	requests       int      // made so far
+	parameterBytes int64    // charged for the largest statement of the memory so far
 	notes          []string // about the arguments, for the result of its query
 	idempotencyKey string   // of its query; "" for none
 	bookmark       string   // of its query

@@ -44,9 +44,9 @@ func observationsOf(texts []string) []memory.Observation {
 }
 
 // byEntity merges the items of a list that name the same entity.
-func byEntity(items []arguments, texts string) (list []memory.Entity) {
-	places := map[string]int{}
-	for _, item := range items {
+func byEntity(w *work, a arguments, items, texts string) (list []memory.Entity, _ error) {
+	r, places := reader{work: w}, map[string]int{}
+	for item := range r.objects(a, items) {
 		name := item.text("entityName")
 		if _, known := places[name]; !known {
 			places[name], list = len(list), append(list, memory.Entity{Name: name})
@@ -54,14 +54,15 @@ func byEntity(items []arguments, texts string) (list []memory.Entity) {
 		e := &list[places[name]]
 		e.Observations = append(e.Observations, observationsOf(item.texts(texts))...)
 	}
-	return list
+	return list, r.err
 }
 
-func relationsOf(a arguments) (list []memory.Relation) {
-	for _, r := range a.objects("relations") {
-		list = append(list, memory.Relation{Subject: r.text("from"), Type: r.text("relationType"), Object: r.text("to"), Properties: r.further(relationFields)})
+func relationsOf(w *work, a arguments) (list []memory.Relation, _ error) {
+	r := reader{work: w}
+	for link := range r.objects(a, "relations") {
+		list = append(list, memory.Relation{Subject: link.text("from"), Type: link.text("relationType"), Object: link.text("to"), Properties: link.further(relationFields)})
 	}
-	return list
+	return list, r.err
 }
 
 // checkScopeOf refuses a scope within the items of a call that has none. It would become a property in the shared memory.
@@ -79,10 +80,14 @@ func createEntities(w *work, a arguments) (*result, error) {
 		return nil, err
 	}
 	var entities []memory.Entity
-	for _, e := range a.objects("entities") {
+	r := reader{work: w}
+	for e := range r.objects(a, "entities") {
 		entities = append(entities, memory.Entity{
 			Name: e.text("name"), Type: e.text("entityType"), Observations: observationsOf(e.texts("observations")), Extras: e.further(entityFields),
 		})
+	}
+	if r.err != nil {
+		return nil, r.err
 	}
 	written, err := w.memory(a).CreateEntities(w.context, entities)
 	return listResult(a, "entities", written, err)
@@ -92,12 +97,20 @@ func createRelations(w *work, a arguments) (*result, error) {
 	if err := checkScopeOf(a, "relations"); err != nil {
 		return nil, err
 	}
-	written, err := w.memory(a).CreateRelations(w.context, relationsOf(a))
+	relations, err := relationsOf(w, a)
+	if err != nil {
+		return nil, err
+	}
+	written, err := w.memory(a).CreateRelations(w.context, relations)
 	return listResult(a, "relations", written, err)
 }
 
 func addObservations(w *work, a arguments) (*result, error) {
-	added, err := w.memory(a).AddObservations(w.context, byEntity(a.objects("observations"), "contents"))
+	entities, err := byEntity(w, a, "observations", "contents")
+	if err != nil {
+		return nil, err
+	}
+	added, err := w.memory(a).AddObservations(w.context, entities)
 	return listResult(a, "results", added, err)
 }
 
@@ -107,12 +120,20 @@ func deleteEntities(w *work, a arguments) (*result, error) {
 }
 
 func deleteObservations(w *work, a arguments) (*result, error) {
-	deleted, err := w.memory(a).DeleteObservations(w.context, byEntity(a.objects("deletions"), "observations"), a.limit(reportLines))
+	entities, err := byEntity(w, a, "deletions", "observations")
+	if err != nil {
+		return nil, err
+	}
+	deleted, err := w.memory(a).DeleteObservations(w.context, entities, a.limit(reportLines))
 	return deletedResult("Observations", deleted, err)
 }
 
 func deleteRelations(w *work, a arguments) (*result, error) {
-	deleted, err := w.memory(a).DeleteRelations(w.context, relationsOf(a), a.limit(reportLines))
+	relations, err := relationsOf(w, a)
+	if err != nil {
+		return nil, err
+	}
+	deleted, err := w.memory(a).DeleteRelations(w.context, relations, a.limit(reportLines))
 	return deletedResult("Relations", deleted, err)
 }
 

@@ -2,6 +2,7 @@ package mcp
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +13,54 @@ import (
 )
 
 // reader turns arguments into what the memory takes. It keeps the first error.
-type reader struct{ err error }
+type reader struct {
+	err error
+	// work is charged for lists. unpaced counts their items since the last checkpoint.
+	work    *work
+	unpaced int
+}
+
+const (
+	// convertedBytes is the memory of an observation, a relation, a message or a field as the memory takes it, beside its text.
+	convertedBytes = 256
+	// itemsPerPace is how many items are converted between two checkpoints.
+	itemsPerPace = 256
+)
+
+// reserve charges some items before they are converted, and reports whether to go on.
+func (r *reader) reserve(items int) bool {
+	if r.err != nil {
+		return false
+	}
+	err := r.work.Load.Grow(convertedBytes * int64(items))
+	if r.unpaced += items; err == nil && r.unpaced >= itemsPerPace {
+		r.unpaced, err = 0, r.work.Load.Pace()
+	}
+	if err != nil {
+		r.err = r.work.service.Explain(err)
+	}
+	return err == nil
+}
+
+// objects returns the items of a list of objects, until there is an error. It reserves each with its fields, and with the items of those.
+func (r *reader) objects(a arguments, name string) iter.Seq[arguments] {
+	return func(yield func(arguments) bool) {
+		for _, object := range a.objects(name) {
+			items := object.members.Len()
+			for i := range object.members.Len() {
+				switch name, v := object.members.At(i); {
+				case v.Kind() == value.KindMap:
+					items += v.Map().Len()
+				case v.Kind() == value.KindList && name != "embedding":
+					items += len(v.List())
+				}
+			}
+			if !r.reserve(items) || !yield(object) {
+				return
+			}
+		}
+	}
+}
 
 func (r *reader) refuse(format string, arguments ...any) {
 	if r.err == nil {
@@ -77,13 +125,13 @@ func (r *reader) words(text string) string {
 
 func (r *reader) lesson(a arguments) memory.Lesson {
 	l := memory.Lesson{Source: memory.Source{Episode: a.text("episode"), Speaker: a.text("speaker"), SaidAt: r.span(a, "said_at").From}}
-	for _, e := range a.objects("entities") {
+	for e := range r.objects(a, "entities") {
 		l.Entities = append(l.Entities, r.entity(e))
 	}
-	for _, link := range a.objects("relations") {
+	for link := range r.objects(a, "relations") {
 		l.Relations = append(l.Relations, r.relation(link))
 	}
-	for _, m := range a.objects("messages") {
+	for m := range r.objects(a, "messages") {
 		l.Messages = append(l.Messages, memory.Message{
 			Speaker: r.exact(m.text("speaker")), Text: r.exact(m.text("text")), SaidAt: r.span(m, "said_at").From, Embedding: r.embedding(m),
 			ID: m.text("id"),
@@ -106,6 +154,7 @@ func (r *reader) entity(a arguments) memory.Entity {
 	for _, alias := range a.texts("aliases") {
 		e.Aliases = append(e.Aliases, r.exact(alias))
 	}
+	e.Observations = make([]memory.Observation, 0, len(a.list("observations"))+a.object("properties").Len())
 	for _, item := range a.list("observations") {
 		if item.Kind() == value.KindString {
 			item = value.MapOf(parameters("text", item))

@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/hivellm/nexus/api/apierror"
@@ -18,11 +19,28 @@ type database struct {
 
 // View implements memory.Database.
 func (d database) View(view query.Viewer) error {
-	return d.work.service.View(d.work.context, d.work.request(d.arguments), view)
+	return withMemoryHint(d.work.service.View(d.work.context, d.work.request(d.arguments), view))
+}
+
+// withMemoryHint replaces the advice about Cypher in the error of a call that has reached the limit on a query's memory.
+func withMemoryHint(err error) error {
+	refused, ok := errors.AsType[*apierror.Error](err)
+	if !ok || refused.Quota != apierror.LimitMemory {
+		return err
+	}
+	hinted := *refused
+	hinted.Hint = "a call loads all facts of the entities that it changes: name fewer entities or facts in one call"
+	return &hinted
 }
 
 // Run implements memory.Database.
 func (d database) Run(statement string, parameters *value.Map) error {
+	if more := value.MapOf(parameters).Spread() - d.work.parameterBytes; more > 0 {
+		if err := d.work.Load.Grow(more); err != nil {
+			return d.work.service.Explain(err)
+		}
+		d.work.parameterBytes += more
+	}
 	_, err := d.work.execute(d.arguments, statement, parameters, 0)
 	if err == nil {
 		return nil
@@ -50,7 +68,7 @@ func answered[T any](answer T, err error) (*result, error) {
 }
 
 func remember(w *work, a arguments) (*result, error) {
-	var r reader
+	r := reader{work: w}
 	lesson := r.lesson(a)
 	if r.err != nil {
 		return nil, r.err

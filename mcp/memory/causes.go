@@ -59,6 +59,9 @@ func (s *statement) keep(f *fact, what string) {
 // and ends and inherited properties whose cause was erased. It reports whether that has changed a time.
 func (r *revision) keepEdits(periods map[*claim][]*period) (edited bool) {
 	for _, c := range r.timeline.claims {
+		if !r.step() {
+			return false
+		}
 		derived := map[*statement]*period{}
 		for _, p := range periods[c] {
 			for _, e := range p.events {

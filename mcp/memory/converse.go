@@ -48,6 +48,9 @@ func (l *learner) converse(lesson Lesson) error {
 		conversation = unnamedConversations(l.scope)
 	}
 	l.forgotten = l.relyOnTombstones(conversation)
+	if !l.hold(factBytes * int64(len(lesson.Messages))) {
+		return l.err
+	}
 	said := l.utterances(lesson)
 	if lesson.Episode == "" {
 		conversation = l.conversationOf(said)
@@ -87,7 +90,7 @@ func (l *learner) converse(lesson Lesson) error {
 			last = instant.numbered(last.number() + 1)
 			l.addTurn(u, last)
 		}
-		if err != nil {
+		if err != nil || !l.step() {
 			return err
 		}
 	}

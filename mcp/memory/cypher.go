@@ -85,11 +85,20 @@ var (
 type update struct {
 	checks map[check][]value.Value
 	steps  map[step][]value.Value
+	hold   func(bytes int64) bool // see view.hold
 }
 
-func (s update) check(c check, row value.Value) { s.checks[c] = append(s.checks[c], row) }
+func (s update) check(c check, row value.Value) {
+	if s.hold(rowBytes + row.Spread()) {
+		s.checks[c] = append(s.checks[c], row)
+	}
+}
 
-func (s update) do(t step, row value.Value) { s.steps[t] = append(s.steps[t], row) }
+func (s update) do(t step, row value.Value) {
+	if s.hold(rowBytes + row.Spread()) {
+		s.steps[t] = append(s.steps[t], row)
+	}
+}
 
 // query returns the update in Cypher, without the parts that have no rows.
 func (s update) query(scoped bool) (string, *value.Map) {
@@ -131,7 +140,7 @@ func (e *entity) reference() value.Value {
 }
 
 func (p *plan) update() update {
-	s := update{map[check][]value.Value{}, map[step][]value.Value{}}
+	s := update{map[check][]value.Value{}, map[step][]value.Value{}, p.hold}
 	p.guardNames(s)
 	p.guardTurns(s)
 	for _, r := range p.touched {
@@ -145,25 +154,21 @@ func (p *plan) update() update {
 			p.edit(s, r)
 		}
 	}
-	for _, f := range p.added {
-		if !p.step() {
-			return s
+	write := func(facts []*fact, one func(update, *fact)) {
+		for i := 0; i < len(facts) && p.step(); i++ {
+			one(s, facts[i])
 		}
-		p.writeNew(s, f)
 	}
-	for _, f := range p.changed {
-		p.writeChanged(s, f)
-	}
-	for _, f := range p.erased {
-		p.writeErased(s, f)
-	}
-	for _, f := range p.copied {
+	write(p.added, p.writeNew)
+	write(p.changed, p.writeChanged)
+	write(p.erased, p.writeErased)
+	write(p.copied, func(s update, f *fact) {
 		p.guardFact(s, f)
 		s.do(deleteRelationship, p.locate(f).value())
-	}
-	for _, f := range p.renamed {
+	})
+	write(p.renamed, func(s update, f *fact) {
 		s.do(setRelationship, p.locate(f).with(Properties{"set": Properties{propertyNames: f.properties[propertyNames]}.value()}).value())
-	}
+	})
 	p.writeTombstones(s)
 	return s
 }

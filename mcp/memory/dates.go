@@ -19,8 +19,8 @@ type date struct {
 }
 
 // findDate returns the first date in a question, and the question without it. The date is nil if there is none.
-func findDate(question string, now time.Time) (*date, string) {
-	found, rest := findQuestionDate(question, now, maxTerms)
+func findDate(v *view, question string) (*date, string) {
+	found, rest := findQuestionDate(question, v.now, maxTerms, v.checkpoint)
 	if found == nil {
 		return nil, question
 	}

@@ -113,6 +113,33 @@ func (d *deletion) removeEntity(e *entity) bool {
 	return false
 }
 
+// removeAllEntities is removeEntity for a whole scope, whose facts may not fit into a query's memory. It only counts the items and the
+// plain relations of entities without additions, since those go with the entities' nodes.
+func (d *deletion) removeAllEntities() {
+	goes := map[*entity]bool{}
+	for id := range d.nodes(labelEntity) {
+		goes[d.entity(id)] = len(d.finder().additionsToEntity(d.entity(id))) == 0
+	}
+	for id := range d.nodes(labelEntity) {
+		e := d.entity(id)
+		if !goes[e] {
+			d.removeEntity(e)
+			continue
+		}
+		d.record(e).erased = true
+		items := textsOf(d.property(id, "observations"))
+		slices.Sort(items)
+		d.report.Counts.Observations += len(slices.Compact(items))
+		for f := range d.linkedFacts(e) {
+			if f.object == nil || f.entry != "" || f.added.unknown || !goes[f.subject] || !goes[f.object] {
+				d.erase(f)
+			} else if f.subject == e {
+				d.report.Counts.Relations++
+			}
+		}
+	}
+}
+
 func (d *deletion) finish(m Memory) Deleted {
 	if !d.traceless {
 		d.leaveTombstones()
@@ -124,7 +151,7 @@ func (d *deletion) finish(m Memory) Deleted {
 	}
 	placeholders := map[*entity]bool{}
 	for _, f := range d.erased {
-		if f.joined {
+		if f.joined || !d.step() {
 			continue
 		}
 		if d.report.Counts.count(f); f.added.properties != nil {

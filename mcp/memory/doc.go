@@ -5,6 +5,7 @@
 //
 //	Memory     one call's access to a database: it reads versions and runs statements
 //	view       reads entities and facts from one version
+//	cost       estimates the memory that a view holds, and paces its work
 //	names      finds an entity by its exact name or alias, and similar ones
 //	spelling   says which names are alike; mentions finds them in texts
 //	turns      keeps messages in the order of their conversation; converse tells new ones from resent ones by id or position; replies pairs them with what they answer;

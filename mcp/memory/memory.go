@@ -17,7 +17,7 @@ import (
 type Database interface {
 	// View shows the newest version.
 	View(query.Viewer) error
-	// Run runs a statement that returns no rows.
+	// Run runs a statement that returns no rows. It charges the parameters, which outlive the view that has built them.
 	Run(statement string, parameters *value.Map) error
 }
 
@@ -44,6 +44,9 @@ func (m Memory) read(f func(*view) error) error {
 		v := newView(g, m.Scope, pace)
 		v.writer, v.marks = m.Unmarked, m.Marks
 		err := f(v)
+		if err == nil {
+			v.checkpoint() // for what it has charged last
+		}
 		if v.err != nil {
 			return v.err
 		}
@@ -65,7 +68,7 @@ func (m Memory) write(ctx context.Context, f func(*plan) error) error {
 		err := m.read(func(v *view) error {
 			plannedAt = v.now
 			p := newPlan(v)
-			if err := f(p); err != nil {
+			if err := f(p); err != nil || v.err != nil {
 				return err
 			}
 			if err := p.checkAdditions(); err != nil || m.Preview {

@@ -12,9 +12,11 @@ import (
 // orphans returns the nodes of facts whose entity or relation Cypher has deleted. No tool shows them, but they still have their texts.
 func (d *deletion) orphans() (found []graph.NodeID) {
 	reached := map[graph.NodeID]bool{}
-	for f := range d.allFacts() {
-		if id, hasNode := d.indexed(f); hasNode {
-			reached[id], d.bytes = true, d.bytes+16
+	for id := range d.nodes(labelEntity) {
+		for f := range d.linkedFacts(d.entity(id)) {
+			if id, hasNode := d.indexed(f); hasNode {
+				reached[id], d.bytes = true, d.bytes+32
+			}
 		}
 	}
 	for _, label := range []string{labelFact, labelEntry} {

@@ -186,6 +186,9 @@ func (p *plan) checkAdditions() error {
 			what, shorten(strings.Join(additions, ", "), 2*maxLine))
 	}
 	for _, f := range p.erased {
+		if !p.step() {
+			return p.err
+		}
 		if f.added.unknown {
 			p.finder().isMemorys(f.cited())
 		}

@@ -27,6 +27,9 @@ func (m Memory) CreateEntities(ctx context.Context, entities []Entity) (written 
 	err = m.writePlain(ctx, func(p *plainWriter) error {
 		written = nil
 		for _, given := range entities {
+			if !p.hold(2 * given.Extras.bytes()) {
+				return p.err
+			}
 			if w := p.createEntity(given); !w.Merged || w.Note != "" || len(w.Observations)+len(w.Aliases)+len(w.Properties) > 0 {
 				written = append(written, w)
 			}
@@ -182,8 +185,8 @@ func (m Memory) DeleteObservations(ctx context.Context, entities []Entity, limit
 	return m.delete(ctx, limit, func(d *deletion) {
 		for _, given := range entities {
 			if e := d.existing(given.Name); e != nil {
-				for _, o := range given.Observations {
-					d.eraseLike(itemOf(e, o.Text))
+				for i := 0; i < len(given.Observations) && d.step(); i++ {
+					d.eraseLike(itemOf(e, given.Observations[i].Text))
 				}
 			}
 		}

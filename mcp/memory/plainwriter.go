@@ -26,7 +26,9 @@ func (m Memory) writePlain(ctx context.Context, fill func(*plainWriter) error) e
 			return err
 		}
 		for _, f := range w.pending {
-			w.say(f, f.said[0], value.Null)
+			if w.step() {
+				w.say(f, f.said[0], value.Null)
+			}
 		}
 		w.apply()
 		return nil
@@ -110,6 +112,7 @@ func (w *plainWriter) state(f *fact, names [2]string, known *fact) *fact {
 		}
 	}
 	f.said = []*statement{s}
+	w.hold(2*f.bytes() + statementBytes)
 	w.pending, w.latest[place{f.subject, f.identity()}] = append(w.pending, f), after
 	return known
 }

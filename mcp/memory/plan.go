@@ -117,7 +117,7 @@ func (p *plan) record(e *entity) *record {
 	if r == nil {
 		r = &record{entity: e, set: Properties{}, slots: map[slot][]*fact{}, read: map[slot]bool{}}
 		p.records[e], p.touched = r, append(p.touched, r)
-		p.bytes += itemBytes
+		p.hold(plannedEntityBytes)
 	}
 	return r
 }
@@ -163,7 +163,9 @@ func (p *plan) load(e *entity) *record {
 	}
 	r.loaded = true
 	for _, f := range p.items(e) {
-		p.file(r, f)
+		if !p.file(r, f) {
+			return r
+		}
 	}
 	turn, hasTurns := p.g.PropertyKey(propertyTurn)
 	statements, hasStatements := p.g.PropertyKey(propertyStatements)
@@ -185,13 +187,20 @@ func (p *plan) loadTurns(e *entity) {
 	}
 }
 
-func (p *plan) file(r *record, f *fact) {
+// file puts a stored fact into the slots of an entity, and reports whether to go on.
+func (p *plan) file(r *record, f *fact) bool {
+	bytes := f.bytes() + slotBytes
 	if f.form == asRelationship && p.known[f.key()] != nil {
-		f = p.known[f.key()]
+		f, bytes = p.known[f.key()], slotBytes
+	} else if f.object == nil { // its statements decide about its slots
+		bytes += f.statedBytes()
+	}
+	if !p.hold(bytes) {
+		return false
 	}
 	p.known[f.key()] = f
-	p.bytes += itemBytes
 	r.file(f)
+	return true
 }
 
 // relyOn is peek for a decision that another fact in the slot would make wrong.
@@ -324,9 +333,10 @@ func (p *plan) setKind(e *entity, kind string) {
 
 // alias gives an entity another name, and reports whether that is new.
 func (p *plan) alias(e *entity, name string) bool {
-	if slices.Contains(e.names(), name) {
+	if !p.step() || name == e.name || slices.Contains(e.aliases, name) {
 		return false
 	}
+	p.hold(itemBytes)
 	r := p.record(e)
 	e.aliases, r.newAliases = append(e.aliases, name), append(r.newAliases, name)
 	p.register(e, name)
@@ -336,7 +346,9 @@ func (p *plan) alias(e *entity, name string) bool {
 // add adds a fact.
 func (p *plan) add(f *fact) {
 	f.fresh = true
+	p.hold(f.bytes() + statementBytes)
 	for _, e := range f.ends() {
+		p.hold(slotBytes)
 		p.record(e).file(f)
 	}
 	if r := p.record(f.subject); f.form == asItem {
@@ -365,11 +377,10 @@ func (p *plan) change(f *fact) {
 
 // erase deletes a stored fact.
 func (p *plan) erase(f *fact) {
-	if p.gone[f.key()] {
+	if p.gone[f.key()] || !p.hold(f.bytes()+textBytes) {
 		return
 	}
 	p.gone[f.key()], p.erased = true, append(p.erased, f)
-	p.bytes += itemBytes
 	if f.form == asItem {
 		r := p.record(f.subject)
 		r.erasedItems = append(r.erasedItems, f.text)

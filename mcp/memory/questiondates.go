@@ -54,9 +54,12 @@ type questionDate struct {
 const anyYear = 2000
 
 // findQuestionDate returns the first date in a question, and the question without it. The date is nil if there is none. It tries each form
-// in up to maxMatches places.
-func findQuestionDate(question string, now time.Time, maxMatches int) (*questionDate, string) {
+// in up to maxMatches places, as long as goOn allows.
+func findQuestionDate(question string, now time.Time, maxMatches int, goOn func() bool) (*questionDate, string) {
 	for _, form := range forms {
+		if !goOn() {
+			break
+		}
 		for _, at := range form.FindAllStringSubmatchIndex(question, maxMatches) {
 			part := func(name string) string {
 				return strings.ToLower(string(form.ExpandString(nil, "${"+name+"}", question, at)))

@@ -28,7 +28,7 @@ func TestFindDate(t *testing.T) {
 		"on 31 June":                       "",
 	} {
 		got := ""
-		if d, rest := findQuestionDate(question, wednesday, 10); d != nil {
+		if d, rest := findQuestionDate(question, wednesday, 10, func() bool { return true }); d != nil {
 			got = strings.Join(strings.Fields(d.From.Format(time.DateOnly)+" "+d.To.Format(time.DateOnly)+" "+rest), " ")
 		}
 		if got != want {

@@ -180,7 +180,7 @@ func (r *ranking) consider(f *fact) *candidate {
 		}
 	}
 	c = r.assess(f)
-	if r.bytes += itemBytes; !f.overlaps(r.when) {
+	if r.bytes += f.bytes() + 2*itemBytes; !f.overlaps(r.when) {
 		if r.seen[f.key()] = nil; c.own != (cover{}) {
 			r.outside = append(r.outside, c)
 		}

@@ -21,7 +21,7 @@ func (p *plan) factsOf(entities ...*entity) (list []*fact) {
 			if f.form != asItem {
 				f = p.known[f.key()]
 			}
-			if f != nil && !seen[f] {
+			if f != nil && !seen[f] && p.hold(factBytes+textBytes) {
 				list, seen[f] = append(list, f), true
 			}
 		}
@@ -33,6 +33,9 @@ func (p *plan) factsOf(entities ...*entity) (list []*fact) {
 func (r *revision) reassign(facts []*fact, owner reassignment) (moved []*fact) {
 	r.owner = owner
 	for _, f := range facts {
+		if !r.step() {
+			return nil
+		}
 		before, ends := len(r.news), [2]*entity{f.subject, f.object}
 		for _, s := range f.statements() {
 			again, to := *s, ends
@@ -65,6 +68,7 @@ func (p *plan) relink(e *entity, owner reassignment) (count int) {
 			continue
 		}
 		stored := p.rawLink(x)
+		p.hold(2 * stored.bytes())
 		var was, names [2]string
 		copy(was[:], textsOf(stored.properties[propertyNames]))
 		f := new(*stored)

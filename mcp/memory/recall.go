@@ -97,7 +97,7 @@ func (m Memory) Recall(q Question) (answer Recalled, err error) {
 		}
 		if q.Text != "" || q.Embedding != nil {
 			asked := inquiry{embedding: q.Embedding, when: when, filter: q.Filter, limit: q.Limit}
-			asked.date, asked.text = findDate(q.Text, v.now)
+			asked.date, asked.text = findDate(v, q.Text)
 			answer = m.answer(v.rank(asked, q.Limit+1), q)
 			return nil
 		}

@@ -185,7 +185,7 @@ func (l *learner) learn(lesson Lesson) error {
 		l.describe(e, given)
 		l.listed = append(l.listed, e)
 		for _, o := range given.Observations {
-			if err := l.observe(e, given.Name, o); err != nil {
+			if err := l.observe(e, given.Name, o); err != nil || !l.step() {
 				return err
 			}
 		}

@@ -44,12 +44,19 @@ func (r *revision) claimOf(f *fact) *claim {
 		return c
 	}
 	c = &claim{like: f, stored: slices.Clone(r.relyOn(f.subject, f.identity()))}
+	r.hold(claimBytes + factBytes)
 	for _, stored := range c.stored {
+		bytes := stored.bytes()   // its outcome has a copy
+		if stored.object != nil { // plan.file has charged the statements of an observation
+			bytes += stored.statedBytes()
+		}
+		if !r.hold(bytes) {
+			break
+		}
 		c.like = stored
 		r.guardStatements(stored)
 		for _, s := range stored.statements() {
 			c.events = append(c.events, &event{statement: s, claim: c, home: stored})
-			r.bytes += itemBytes
 		}
 	}
 	r.byKey[key], r.timeline.claims = c, append(r.timeline.claims, c)
@@ -58,6 +65,7 @@ func (r *revision) claimOf(f *fact) *claim {
 
 // say adds a statement of the claim that a fact stands for.
 func (r *revision) say(like *fact, s *statement, embedding value.Value) {
+	r.hold(statementBytes + s.properties.bytes())
 	e := &event{statement: s, claim: r.claimOf(like)}
 	r.news, r.embeddings[e] = append(r.news, e), embedding
 }
@@ -78,13 +86,18 @@ type outcome struct {
 
 // apply derives the timeline, and returns the facts that it has.
 func (r *revision) apply() (outcomes []outcome) {
-	r.findRivals()
+	if r.findRivals(); r.err != nil {
+		return nil
+	}
 	if r.keepEdits(r.timeline.derive()) { // a time that was kept may no longer explain another
 		r.keepEdits(r.timeline.derive())
 	}
 	r.editStatements()
 	periods := r.timeline.derive()
 	for _, c := range r.timeline.claims {
+		if !r.step() {
+			return nil
+		}
 		outcomes = append(outcomes, r.store(c, periods[c])...)
 	}
 	return outcomes
@@ -94,6 +107,9 @@ func (r *revision) apply() (outcomes []outcome) {
 func (r *revision) findRivals() {
 	said, declared := map[*claim][]*event{}, map[place][]*claim{}
 	for _, e := range r.news {
+		if !r.step() {
+			return
+		}
 		said[e.claim] = append(said[e.claim], e)
 		for _, at := range declaredIn(e.claim.like, e.statement) {
 			declared[at] = append(declared[at], e.claim)
@@ -101,6 +117,9 @@ func (r *revision) findRivals() {
 	}
 	fresh := map[place][]*claim{} // claims that are not in the plan's slots yet
 	for _, c := range r.timeline.claims {
+		if !r.step() {
+			return
+		}
 		for _, at := range exposedIn(c.like) {
 			fresh[at] = append(fresh[at], c)
 		}
@@ -224,6 +243,9 @@ func (r *revision) editStatements() {
 	}
 	known := map[occasion][]*event{}
 	for _, c := range r.timeline.claims {
+		if !r.step() {
+			return
+		}
 		for _, e := range c.events {
 			if r.owner != nil {
 				r.reassignKept(e.home, e.statement)
@@ -236,6 +258,9 @@ func (r *revision) editStatements() {
 		}
 	}
 	for i, e := range r.news {
+		if !r.step() {
+			return
+		}
 		if e.movedFrom != nil { // keepEdits may have changed it
 			names := e.names
 			*e.statement = *e.movedFrom.statement

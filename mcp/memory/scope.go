@@ -219,9 +219,7 @@ func (m Memory) EraseScope(ctx context.Context, limit int) (report Forgotten, er
 	}
 	report.Preview = m.Preview
 	report.Deleted, err = m.delete(ctx, limit, func(d *deletion) {
-		for id := range d.nodes(labelEntity) {
-			d.removeEntity(d.entity(id))
-		}
+		d.removeAllEntities()
 		d.traceless, d.tombstones.deleted = true, slices.AppendSeq(d.orphans(), d.withScope(labelTombstone, d.scope))
 	})
 	return report, err

@@ -128,7 +128,7 @@ type timeline struct {
 	step func() bool
 }
 
-// derive returns the periods of each claim, those of a lane in the order of time.
+// derive returns the periods of each claim, those of a lane in the order of time. It returns nil if it was stopped.
 func (t *timeline) derive() map[*claim][]*period {
 	all := func(do func(*event)) {
 		for _, c := range t.claims {
@@ -138,6 +138,9 @@ func (t *timeline) derive() map[*claim][]*period {
 		}
 	}
 	for _, c := range t.claims {
+		if !t.step() {
+			return nil
+		}
 		c.divide()
 	}
 	all(func(e *event) {
@@ -162,6 +165,9 @@ func (t *timeline) derive() map[*claim][]*period {
 	})
 	periods := map[*claim][]*period{}
 	for _, c := range t.claims {
+		if !t.step() {
+			return nil
+		}
 		for _, lane := range slices.Sorted(maps.Keys(c.lanes)) {
 			slices.SortStableFunc(c.lanes[lane], compareEvents)
 			periods[c] = append(periods[c], periodsOf(c.lanes[lane])...)

@@ -21,7 +21,8 @@ type view struct {
 
 	pace  func(int64) error
 	steps int
-	bytes int64
+	// bytes is the memory that the view holds, and largestList the part of it that holdList has charged.
+	bytes, largestList int64
 
 	entities map[graph.NodeID]*entity            // so that an entity has one address
 	entries  map[*entity]map[string]graph.NodeID // their nodes with labelEntry, once they were needed
@@ -38,37 +39,14 @@ type view struct {
 	byName        map[string][]*entity                  // instead of a missing index; nil until it is needed
 }
 
-const (
-	stepsPerPace = 64
-	// itemBytes estimates the memory of an entity or fact that is kept.
-	itemBytes = 256
-	// textBytes estimates the memory of an alias or another text in a list, beside its characters.
-	textBytes = 96
-	// largeValueBytes is the size from which the work on one value may take as long as stepsPerPace steps.
-	largeValueBytes = 4 << 10
-	// tick is the resolution of a view's time.
-	tick = time.Millisecond
-)
+// tick is the resolution of a view's time.
+const tick = time.Millisecond
 
 func newView(g *graph.Graph, scope string, pace func(int64) error) *view {
 	return &view{
 		g: g, scope: scope, members: map[string][]graph.NodeID{}, pace: pace, now: time.Now().UTC().Truncate(tick),
 		entities: map[graph.NodeID]*entity{}, entries: map[*entity]map[string]graph.NodeID{},
 	}
-}
-
-// step counts a little work, and reports whether to go on.
-func (v *view) step() bool {
-	if v.steps++; v.steps%stepsPerPace == 0 {
-		v.fail(v.pace(v.bytes))
-	}
-	return v.err == nil
-}
-
-// checkpoint is step for much work, such as one item of a caller's list.
-func (v *view) checkpoint() bool {
-	v.fail(v.pace(v.bytes))
-	return v.err == nil
 }
 
 // fail keeps the first error.
@@ -179,18 +157,37 @@ func (v *view) items(e *entity) []*fact {
 	if e.fresh {
 		return nil
 	}
-	return each(textsOf(v.property(e.id, "observations")), func(text string) *fact { return itemOf(e, text) })
+	texts := textsOf(v.property(e.id, "observations"))
+	if !v.holdList(factBytes * int64(len(texts))) {
+		return nil
+	}
+	list := make([]*fact, 0, len(texts))
+	for i := 0; i < len(texts) && v.step(); i++ {
+		list = append(list, itemOf(e, texts[i]))
+	}
+	return list
 }
 
 // facts returns an entity's observations and its relations in both directions, of all times.
 func (v *view) facts(e *entity) []*fact {
 	list := v.items(e)
-	for x := range v.links(e, graph.Both) {
-		if f := v.linked(e, x); f != nil {
-			list = append(list, f)
-		}
+	bytes := factBytes * int64(len(list))
+	for f := range v.linkedFacts(e) {
+		list, bytes = append(list, f), bytes+f.bytes()
+		v.holdList(bytes)
 	}
 	return list
+}
+
+// linkedFacts is facts without the items.
+func (v *view) linkedFacts(e *entity) iter.Seq[*fact] {
+	return func(yield func(*fact) bool) {
+		for x := range v.links(e, graph.Both) {
+			if f := v.linked(e, x); f != nil && !yield(f) {
+				return
+			}
+		}
+	}
 }
 
 // linked returns the fact behind a relationship of an entity's node, or nil.

@@ -99,7 +99,8 @@
 //     bytes for each token before it is parsed.
 //   - The text and the tree of a plan for EXPLAIN or PROFILE are charged four times as they grow.
 //   - An MCP message is charged five times its size. The SDK has no checkpoints, so it gets at most 1 MiB. Larger arguments
-//     of a tool are cut out, and decoded in time slices.
+//     of a tool are cut out, and decoded in time slices. Each of their values is charged as it is decoded.
+//   - The memory's tools are charged for the parts of their plans (mcp/memory/cost.go), and for a statement's parameters until the call ends.
 //   - An event is charged twice by its write before it is appended. A reader is charged for the event's records, and then
 //     for each property or key before it decodes that.
 //   - An entity of more than 8 KiB is charged the size of its decoded properties (graph.DecodedBytes) before a row, an

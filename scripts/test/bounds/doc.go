@@ -10,6 +10,7 @@
 //	generated_test.go   the inputs of procedures and tools, from their signatures and schemas
 //	data_test.go        small requests about large data
 //	names_test.go       all clauses, functions, procedures, tools and routes on data with long names
+//	memory_test.go      the estimates of the memory's tools, compared with the heap
 //	storing_test.go     writes that take longer to store than to evaluate
 //	bolt_test.go        the messages of Bolt that carry values
 //	proportion_test.go  costs that must grow in proportion

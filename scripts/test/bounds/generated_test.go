@@ -174,6 +174,39 @@ func (s *schema) large(bytes, number int) string {
 	return ""
 }
 
+// crowded returns a list of objects in which a member has as many short items as fit into so many bytes.
+func (s *schema) crowded(bytes int, member string, item *schema) string {
+	count := min(s.Items.Properties[member].MaxItems, 300)
+	items := make([]string, count)
+	for i := range items {
+		items[i] = strings.Replace(item.small(i), "name ", "", 1)
+	}
+	list := "[" + strings.Join(items, ",") + "]"
+	objects := make([]string, min(s.MaxItems, max(1, bytes/(len(list)+64))))
+	for i := range objects {
+		objects[i] = s.Items.object(i, member, list)
+	}
+	return "[" + strings.Join(objects, ",") + "]"
+}
+
+// crowdedInputs returns an input for each form of item of each list within the objects of a tool's list.
+func (t tool) crowdedInputs(name string) (inputs []input) {
+	outer := t.InputSchema.Properties[name]
+	if outer.Items == nil {
+		return nil
+	}
+	for _, member := range slices.Sorted(maps.Keys(outer.Items.Properties)) {
+		if inner := outer.Items.Properties[member].Items; inner != nil {
+			for form, item := range append(inner.AnyOf, inner)[:max(1, len(inner.AnyOf))] {
+				inputs = append(inputs, input{name: fmt.Sprint(name, ".", member, form), body: func(bytes int) string {
+					return t.call(t.InputSchema.object(0, name, outer.crowded(bytes-1024, member, item)))
+				}})
+			}
+		}
+	}
+	return inputs
+}
+
 // placeArguments choose where a tool works. Only a short name of something that exists lets it begin.
 var placeArguments = []string{"database", "scope", "bookmark", "cursor", "embedder"}
 
@@ -204,6 +237,7 @@ func TestTools_StayWithinBounds(t *testing.T) {
 			if member := s.Properties[name]; len(member.large(smallestInput, 0)) > smallestInput/8 && !slices.Contains(placeArguments, name) {
 				inputs = append(inputs, input{name: name, body: func(bytes int) string { return call(s.object(0, name, member.large(bytes-1024, 0))) }})
 			}
+			inputs = append(inputs, tool.crowdedInputs(name)...)
 		}
 		if !size.IsLong() && tool.Name != "read_cypher" && tool.Name != "recall" {
 			continue

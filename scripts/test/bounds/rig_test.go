@@ -162,7 +162,7 @@ type outcome struct {
 
 func (o outcome) tooLarge() bool {
 	return o.statuses[http.StatusRequestEntityTooLarge]+o.statuses[http.StatusServiceUnavailable] > 0 ||
-		strings.Contains(o.sample, "disconnected before the request was complete")
+		strings.Contains(o.sample, "disconnected before the request was complete") || strings.Contains(o.sample, `"OVERLOADED: `) // as a tool's result
 }
 
 func (r *rig) judge(t *testing.T, bytes, connections int, o outcome) {

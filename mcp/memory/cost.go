@@ -1,0 +1,71 @@
+package memory
+
+// A view charges what it keeps before it goes on, and the charge is also a step towards its next checkpoint. Plans are built from a few
+// kinds of parts, so only the functions that add such a part charge: record, file, erase, claimOf, say, and the rows of an update.
+// TestMemory_ChargesWhatItHolds in scripts/test/bounds compares these estimates with the heap.
+const (
+	// itemBytes is for an entity, a line of a report, or an entry of a map with little behind it.
+	itemBytes = 256
+	// textBytes is for an alias or another text in a list, beside its characters.
+	textBytes = 96
+	// factBytes is for a fact without properties and statements. mapBytes is for a map, and propertyBytes for each of its entries.
+	factBytes, mapBytes, propertyBytes = 480, 400, 96
+	// statementBytes is for a statement with its event, and slotBytes for a fact's entries in the slots of an entity.
+	statementBytes, slotBytes = 512, 512
+	// claimBytes is for a claim with its lanes, its period, and the fact and outcome that follow from that.
+	claimBytes = 1024
+	// plannedEntityBytes is for a record with its maps, and for the entity's names in a plan.
+	plannedEntityBytes = 1536
+	// rowBytes is what a row of an update takes beside its values.
+	rowBytes = 96
+)
+
+const (
+	stepsPerPace = 64
+	// largeValueBytes is the size from which the work on one value may take as long as stepsPerPace steps.
+	largeValueBytes = 4 << 10
+)
+
+// step counts a little work, and reports whether to go on.
+func (v *view) step() bool {
+	if v.steps++; v.steps%stepsPerPace == 0 {
+		v.fail(v.pace(v.bytes))
+	}
+	return v.err == nil
+}
+
+// checkpoint is step for much work, such as one item of a caller's list.
+func (v *view) checkpoint() bool {
+	v.fail(v.pace(v.bytes))
+	return v.err == nil
+}
+
+// hold charges memory until the view ends, and is a step.
+func (v *view) hold(bytes int64) bool {
+	if v.bytes += bytes; bytes > largeValueBytes {
+		return v.checkpoint()
+	}
+	return v.step()
+}
+
+// holdList charges a list of an entity's facts that has reached a size. Callers drop such a list before they ask for the next, or charge
+// what they keep of it, so only the largest counts.
+func (v *view) holdList(bytes int64) bool {
+	more := max(0, bytes-v.largestList)
+	v.largestList += more
+	return v.hold(more)
+}
+
+func (p Properties) bytes() int64 {
+	if len(p) == 0 {
+		return 0
+	}
+	return mapBytes + propertyBytes*int64(len(p))
+}
+
+func (f *fact) bytes() int64 { return factBytes + f.properties.bytes() + f.added.properties.bytes() }
+
+// statedBytes returns the memory of a fact's statements once they are decoded. Each takes at least 40 bytes of JSON.
+func (f *fact) statedBytes() int64 {
+	return (1 + int64(len(f.listed))/40) * (statementBytes + f.properties.bytes())
+}
