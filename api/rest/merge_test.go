@@ -453,3 +453,12 @@ func TestIngest_AsksWhichOfTwoColumnsIsALink(t *testing.T) {
 	w.want(w.ingestFiles("id=customers.csv=number&link=orders.csv=number:HAS_CUSTOMER:Customer", files...), 200)
 	w.wantRows("MATCH (:Order)-->(c) RETURN c.number", "[[2]]")
 }
+
+func TestIngest_MergeKeepsALinkWhoseReplacementIsRefused(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	w.want(w.ingestFiles("", "owners.csv", "ownerId,name\n1,Ada\n", "tickets.csv", "ticketId,ownerId\n10,1\n11,1\n"), 200)
+	w.wantRows("CREATE CONSTRAINT FOR (o:Owner) REQUIRE o.name IS UNIQUE", "[]")
+	w.want(w.ingestFiles("merge&old_links=delete&on_error=skip", "owners.csv", "ownerId,name\n2,Ada\n3,Bob\n", "tickets.csv", "ticketId,ownerId\n10,2\n11,3\n"), 200)
+	w.wantRows("MATCH (t:Ticket)-->(o) RETURN t.ticketId, o.ownerId ORDER BY t.ticketId", "[[10,1],[11,3]]")
+}

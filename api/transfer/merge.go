@@ -151,10 +151,11 @@ func (m *merger) find(n node) (mergeKey, value.Value) {
 	return *m.nodes[n].key, m.nodes[n].value
 }
 
-// deleteOldLinks returns the statement that deletes the relationships that record.OldLinks selects.
+// deleteOldLinks returns the statement that deletes the relationships that record.OldLinks selects. They stay if the database
+// has refused one of the links that replace them.
 func (m *merger) deleteOldLinks(e entry) entry {
 	var ids, keys []value.Value
-	for _, n := range e.kept {
+	for _, n := range slices.Compact(slices.Sorted(slices.Values(e.kept))) {
 		if by, key := m.find(n); by.label == "" {
 			ids = append(ids, key)
 		} else {
@@ -163,8 +164,10 @@ func (m *merger) deleteOldLinks(e entry) entry {
 	}
 	s := &m.statement
 	s.Reset(record.Statement, e.Line)
-	s.Names = append(s.Names, m.matchStart(e)+"MATCH (a)-[r:"+ast.QuoteName(e.Names[0])+"]->(o:"+ast.QuoteName(e.Replaces.Label)+") WHERE NOT id(o) IN $kept_ids AND "+
-		"none(k IN $kept_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)) DELETE r")
+	const isKept = "(id(o) IN $kept_ids OR any(k IN $kept_keys WHERE k[0] IN labels(o) AND coalesce(o[k[1]] IN k[2..], false)))"
+	linkType := ast.QuoteName(e.Names[0])
+	s.Names = append(s.Names, m.matchStart(e)+"WITH a WHERE COUNT { MATCH (a)-[:"+linkType+"]->(o) WHERE "+isKept+" RETURN DISTINCT o } >= size($kept_ids) + size($kept_keys) "+
+		"MATCH (a)-[r:"+linkType+"]->(o:"+ast.QuoteName(e.Replaces.Label)+") WHERE NOT "+isKept+" DELETE r")
 	s.Set("kept_ids", value.List(ids))
 	s.Set("kept_keys", value.List(keys))
 	return entry{Record: s, file: e.file}
