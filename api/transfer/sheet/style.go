@@ -35,7 +35,7 @@ func (s Style) Plain(kind value.Kind, text string) string {
 		if isDigits(text) {
 			return text
 		}
-		plain, ok := number(narrow(strings.TrimSpace(text)), s.Decimal)
+		plain, ok := number(Narrow(strings.TrimSpace(text)), s.Decimal)
 		switch {
 		case !ok && s.Decimal == ',' && strings.Contains(text, "."):
 			return "" // not a number in this style, though it would be in the plain one
@@ -56,8 +56,8 @@ func (s Style) Plain(kind value.Kind, text string) string {
 	return text
 }
 
-// narrow returns a text that begins with a wide digit, as ３２ does, in ASCII.
-func narrow(text string) string {
+// Narrow returns a text that begins with a wide digit, as ３２ does, in ASCII.
+func Narrow(text string) string {
 	if text >= "０" && text < "：" {
 		return width.Fold.String(text)
 	}

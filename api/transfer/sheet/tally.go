@@ -121,7 +121,7 @@ func (t *Tally) Fits(text string) bool {
 
 // addNumber reports whether a text can be read as a number.
 func (t *Tally) addNumber(line int, text string) bool {
-	text = narrow(text)
+	text = Narrow(text)
 	withPoint, point := number(text, '.')
 	withComma, comma := number(text, ',')
 	if point, comma = point && t.Given.Decimal != ',', comma && t.Given.Decimal != '.'; !point && !comma {

@@ -181,9 +181,6 @@ func (in *input) useMergeOptions(hasLabels, hasFirstLabel, hasLinks bool) error 
 	in.useRelationshipKey(none)
 	for _, name := range []string{"empty", "old-links", "old-labels"} {
 		choice := in.given.one(name)
-		if in.Table != nil && in.Table.Uncomputed != "" && choice == "delete" {
-			return fmt.Errorf("--%s delete would take the formula in %s for an empty cell, as it has no stored result: save the workbook with a spreadsheet program", name, in.Table.Uncomputed)
-		}
 		if in.Head != nil && choice == "" && (hasLabels || name != "old-labels") {
 			return fmt.Errorf("the body is too large to be compared with the database before it is written: say --%s keep or --%[1]s delete", name)
 		}

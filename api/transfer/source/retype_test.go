@@ -152,10 +152,35 @@ func TestWorksheet_TrimsTheNamesOfItsHeader(t *testing.T) {
 	}
 }
 
-func TestWorksheet_AFormulaWithoutAResultDeletesNothing(t *testing.T) {
-	table := &Table{Format: "xlsx", Width: 1, Uncomputed: "B2", ReadCells: func(row func(int, []Cell) error) error { return row(1, []Cell{{Value: value.String("id")}}) }}
-	if _, err := NewPlan([]File{{Name: "items.xlsx", Table: table}}, Given{"merge": {"true"}, "label": {"Item"}, "empty": {"delete"}}); err == nil || !strings.Contains(err.Error(), "B2") {
-		t.Errorf("got %v, want an error that names the cell", err)
+func TestWorksheet_AFormulaWithoutAResultIsABadLine(t *testing.T) {
+	rows := [][]Cell{{{Value: value.String("id")}}, {{Value: value.Int(1)}}, {{Value: value.String(Uncomputed), Error: true}}}
+	table := &Table{Format: "xlsx", Width: 1, ReadCells: func(row func(int, []Cell) error) (err error) {
+		for i := 0; i < len(rows) && err == nil; i++ {
+			err = row(i+1, rows[i])
+		}
+		return err
+	}}
+	for _, given := range []Given{{}, {"column": {"id:string"}}} {
+		var l listing
+		plan, err := NewPlan([]File{{Name: "items.xlsx", Table: table}}, given)
+		if err == nil {
+			err = plan.Parts[0].Read(&l)
+		}
+		if err != nil || !strings.Contains(l.String(), "id has no value but "+Uncomputed) {
+			t.Errorf("with %v: got %s and error %v", given, &l, err)
+		}
+	}
+}
+
+func TestTable_AsksAboutEveryColumnThatAnAnswerDecides(t *testing.T) {
+	for text, column := range map[string]string{
+		"id;kg;python\n1;1.234;3.10\n2;2.345;3.11\n":                     "python",
+		"id,day,release\n1,01/02/2024,1.2.2024\n2,03/04/2024,1.3.2024\n": "release",
+		"id,v\n1,３.１\n2,３.１０\n":                                          "v",
+	} {
+		if lines, err := imported("", nil, text); err == nil || !strings.Contains(err.Error(), "--column "+column+":string") {
+			t.Errorf("%q: got %q and error %v, want a question about %s", text, lines, err, column)
+		}
 	}
 }
 

@@ -25,8 +25,9 @@ type spellings struct {
 
 // add notes a cell, whose decimal mark is a point unless another is given.
 func (s *spellings) add(line int, text string, mark byte) {
-	before := strings.TrimRight(text, "0123456789")
-	fraction := text[len(before):]
+	narrow := sheet.Narrow(text)
+	before := strings.TrimRight(narrow, "0123456789")
+	fraction := narrow[len(before):]
 	if before == "" || before == "-" {
 		s.lengths |= 1
 	}
@@ -104,10 +105,8 @@ func (t surveyor) settleValues() error {
 		case c.asWritten, !isNumber(c.typ.Kind) && c.kinds.counts[value.KindFloat] == 0:
 		case (c.spellings.padded.Line > 0 || cell == c.spellings.whole && cell.Line > 0) && t.hasKeys(c):
 			t.keepAsWritten(c, fmt.Sprintf("it is a key, and %.40s would change as a number", cmp.Or(c.spellings.padded, cell).Text))
-		case cell.Line > 0 && doubt == nil:
-			doubt = record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text)
-		case cell.Line > 0 && len(doubt.Message) < maxQuestionBytes: // --decimal would decide for this one too
-			doubt.Message += "; " + fmt.Sprintf(question, c.name, cell.Text)
+		case cell.Line > 0:
+			doubt = joinQuestions(doubt, record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text))
 		case t.typed == nil && c.spellings.whole.Line > 0 && !c.spellings.broken:
 			t.note("%s is a double, because its whole numbers are written like 12.0; --column %[1]s:long reads them as integers", c.name)
 		}
@@ -124,6 +123,15 @@ func (t surveyor) settleValues() error {
 
 // maxQuestionBytes bounds the questions in one error.
 const maxQuestionBytes = 4000
+
+// joinQuestions adds a question to those about a table; either may be nil. They are asked together, because --decimal and --dates
+// answer for all columns.
+func joinQuestions(asked, next *record.Fault) *record.Fault {
+	if asked != nil && next != nil && len(asked.Message) < maxQuestionBytes {
+		asked.Message += "; " + next.Message
+	}
+	return cmp.Or(asked, next)
+}
 
 func (t surveyor) keepAsWritten(c *column, why string) {
 	number := "double"

@@ -213,6 +213,8 @@ func (t surveyor) settleTypes() error {
 		kind, _ := c.tally.Kind()
 		return c.tally.Style().Decimal == ',' && isNumber(kind)
 	})
+	var doubt *record.Fault
+	var undoubted []*column
 	for _, c := range t.columns {
 		if c.unnamed && c.property != "" && c.empty < t.rows {
 			t.note("column %d has no name, so its property is %s; --column %[2]s:auto:NAME names it, and --column %[2]s:ignore leaves it out", c.at+1, c.name)
@@ -236,9 +238,18 @@ func (t surveyor) settleTypes() error {
 				t.note("%s is text, because %s", c.name, why)
 			}
 		}
-		if fault := t.doubtStyle(c); fault != nil {
-			return fault
+		fault := t.doubtStyle(c)
+		if doubt = joinQuestions(doubt, fault); fault == nil && !c.declared && isNumber(c.typ.Kind) {
+			undoubted = append(undoubted, c)
 		}
 	}
-	return t.settleQuotes()
+	if doubt == nil {
+		return t.settleQuotes()
+	}
+	for _, c := range undoubted { // settleValues would ask about these later, but the answer may decide for them too
+		if cell, question := c.respelled(); cell.Line > 0 {
+			doubt = joinQuestions(doubt, record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text))
+		}
+	}
+	return doubt
 }

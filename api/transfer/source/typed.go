@@ -20,8 +20,6 @@ type Table struct {
 	Width   int
 	// Notes tell what was decided or left out when it was decoded.
 	Notes []string
-	// Uncomputed names a cell with a formula that has no stored result; "" for none. Such a cell is read as null.
-	Uncomputed string
 	// ReadCells calls row for each row in order, with its number from 1. Cells are valid during the call; missing ones are null.
 	// It returns the error of row, and after the last row nil or io.EOF.
 	ReadCells func(row func(line int, cells []Cell) error) error
@@ -39,6 +37,9 @@ type Cell struct {
 	// absent is set for a field that a record in JSON lacks, which unlike null says nothing about a stored value.
 	absent bool
 }
+
+// Uncomputed is the value of the Error cell for a formula that no spreadsheet program has computed.
+const Uncomputed = "a formula without a result"
 
 // written returns the cell as its file shows it.
 func (c Cell) written() string {
@@ -116,7 +117,8 @@ func (t *table) eachTyped(text io.Reader, row rowFunc, bad func(*record.Fault) e
 func (t *table) checkCells(line int) *record.Fault {
 	for at, cell := range t.cells {
 		c := t.columns[at]
-		if !cell.Error || slices.Contains(t.nulls, cell.Value.Str()) || t.worksheet && t.plain && c.declared && c.typ == stringType {
+		takesText := t.worksheet && t.plain && c.declared && c.typ == stringType
+		if !cell.Error || slices.Contains(t.nulls, cell.Value.Str()) || takesText && cell.Value.Str() != Uncomputed {
 			continue
 		}
 		if c.property != "" || t.surveyor().hasKeys(c) || c == t.typeColumn || slices.Contains(t.labelColumns, c) {

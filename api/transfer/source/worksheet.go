@@ -56,7 +56,7 @@ type sheetRow struct {
 func (r sheetRow) texts() []string {
 	texts := make([]string, len(r.cells))
 	for at, cell := range r.cells {
-		if !cell.FromLeft { // a title across all columns is one cell
+		if !cell.FromLeft && !cell.Error { // a title across all columns is one cell, and an error is no name
 			texts[at] = cellText(cell.Value)
 		}
 	}

@@ -29,7 +29,7 @@ type worksheet struct {
 	text             []byte
 	merged           []area
 	// For the notes: the first of each, as a spreadsheet names it.
-	uncomputed, hiddenRow string
+	hiddenRow             string
 	hiddenColumn          int // from 1
 	hasComments, hasLinks bool
 }
@@ -40,8 +40,6 @@ func (w *workbook) table(part string) (_ *source.Table, leftOut string, _ error)
 	switch err := w.readPart(part, s.readSection); {
 	case err != nil:
 		return nil, "", err
-	case s.rows == 0 && s.uncomputed != "":
-		return nil, "the sheet has only formulas without a stored result", nil
 	case s.rows == 0:
 		return nil, "the sheet has no cells", nil
 	}
@@ -49,14 +47,11 @@ func (w *workbook) table(part string) (_ *source.Table, leftOut string, _ error)
 	if err == nil && s.merged != nil {
 		read, err = withMerged(read, s.merged, s.width)
 	}
-	table := &source.Table{Format: "xlsx", Width: s.width, Notes: s.notes(), Uncomputed: s.uncomputed, ReadCells: read}
+	table := &source.Table{Format: "xlsx", Width: s.width, Notes: s.notes(), ReadCells: read}
 	return table, "", err
 }
 
 func (s *worksheet) notes() (notes []string) {
-	if s.uncomputed != "" {
-		notes = append(notes, "left out: formulas without a stored result, as in "+s.uncomputed+"; a spreadsheet program stores them when it saves")
-	}
 	if s.hiddenRow != "" {
 		notes = append(notes, "rows that are hidden or filtered out, such as line "+s.hiddenRow+", are read like any other")
 	}
@@ -130,10 +125,10 @@ func (s *worksheet) readCell(x *xmlReader, e xml.StartElement) (err error) {
 	}
 	formula, stored, err := s.readContent(x)
 	kind := attribute(e, "t")
-	if err != nil || len(s.text) == 0 {
-		if formula && (kind != "str" || !stored) && s.uncomputed == "" { // a result may be the empty string
-			s.uncomputed = s.reference()
-		}
+	switch {
+	case err == nil && len(s.text) == 0 && formula && (kind != "str" || !stored): // a result may be the empty string
+		return s.set(source.Cell{Value: value.String(source.Uncomputed), Error: true})
+	case err != nil || len(s.text) == 0:
 		return err
 	}
 	cell, err := s.cell(kind, attribute(e, "s"), string(s.text))
