@@ -18,6 +18,17 @@ func (c Config) spareDisk() (spareBytes int64, short bool) {
 	return spareBytes, c.Disk.State().Short()
 }
 
+// scarceDisk is reserve.Reserve.Scarce. A Disk without that method is scarce only while it is short.
+func (c Config) scarceDisk() bool {
+	if disk, measured := c.Disk.(interface{ Scarce() bool }); measured {
+		return disk.Scarce()
+	}
+	return c.Disk.State().Short()
+}
+
+// DiskScarce reports whether this node should free the space of deleted data at once.
+func (n *Node) DiskScarce() bool { return n.config.scarceDisk() }
+
 // claimDisk is reserve.Reserve.Claim. A Disk without that method accepts every snapshot.
 func (c Config) claimDisk(sizeBytes uint64) (missingBytes uint64) {
 	if disk, measured := c.Disk.(interface{ Claim(uint64) uint64 }); measured {

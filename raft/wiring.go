@@ -67,7 +67,7 @@ func newNode(c Config, machine Machine, store *logstore.Log) *Node {
 		NodeID: c.NodeID, DataDir: c.DataDir, Peers: c.Peers, Join: c.Join, Factor: factor, Snapshots: c.Snapshots, Logger: c.Logger,
 	}, n.life, machine, store, n.engine, n.peers)
 	n.compactor = maintenance.NewCompactor(maintenance.CompactorConfig{
-		Space: c.measuredDisk, Disk: c.Disk, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
+		Space: c.measuredDisk, Disk: c.Disk, Scarce: c.scarceDisk, SnapshotEntries: c.Knobs.SnapshotEntries, Logger: c.Logger,
 		SlowestApplied: n.monitor.SlowestApplied, Holds: n.holds,
 	}, n.life, store, n.engine)
 	return n

@@ -34,6 +34,8 @@ const (
 	// The default reserve is defaultBytes, or a smallDiskShare-th of the disk if that is less.
 	defaultBytes   = 256 << 20
 	smallDiskShare = 10
+	// largeWriteRoom holds a request of 64 MiB in the log and in the store, beside what is kept for other tenants.
+	largeWriteRoom = 160 << 20
 	// checkEvery is how often the disk is measured.
 	checkEvery = 250 * time.Millisecond
 )
@@ -129,6 +131,13 @@ func (r *Reserve) RoomBytes() uint64 {
 		return 0
 	}
 	return free - min(free, r.mark(r.State())+r.config.SizeBytes/2)
+}
+
+// Scarce reports whether the disk is short, or so near to it that a large write may be refused. The node then frees what it can, since
+// admission keeps writes from making the disk Low. It never waits for the disk.
+func (r *Reserve) Scarce() bool {
+	free, _ := r.Measured()
+	return r.State().Short() || free < r.NeededBytes()+max(2*r.config.SizeBytes, largeWriteRoom)
 }
 
 // Tight reports whether a short disk has also lost half of the ballast's room, so that the rest is needed to get smaller.

@@ -60,7 +60,7 @@ func (m *Monitor) RoomBytes(tenant tenancy.ID) uint64 {
 }
 
 // ClaimRoom announces that a tenant will add so many bytes to every disk. It returns a *DiskError if that is more than its share of
-// what a voter's disk can take before it becomes tight.
+// what a voter's disk can take.
 func (m *Monitor) ClaimRoom(tenant tenancy.ID, sizeBytes uint64) error {
 	room, node := m.measuredRoom()
 	c := &m.claims
@@ -109,7 +109,7 @@ func (m *Monitor) ownDisk() Member {
 	return own
 }
 
-// measuredRoom returns the least that a voter's disk can take before it is tight (reserve.Reserve.Tight), and the name of that voter.
+// measuredRoom returns the least that a voter's disk can take, and the name of that voter.
 func (m *Monitor) measuredRoom() (least uint64, node string) {
 	own := m.ownDisk()
 	least, node = m.roomOf(&own), m.config.Name
@@ -123,12 +123,15 @@ func (m *Monitor) measuredRoom() (least uint64, node string) {
 	return least, node
 }
 
+// roomOf returns what a disk can take before it becomes short, or if it is short, before it becomes tight (reserve.Reserve.Tight).
 func (m *Monitor) roomOf(member *Member) uint64 {
 	switch {
 	case member.diskTight, member.DiskNeeded == 0 && member.Disk.Short():
 		return 0
 	case member.DiskNeeded == 0: // it is not watched, or did not answer
 		return math.MaxInt64
+	case !member.Disk.Short(): // a write that made it short would get the writes of all other tenants refused
+		return less(member.DiskFree, member.DiskNeeded)
 	}
 	reserveBytes := member.DiskNeeded // members do not report their reserve, which is at most that
 	if disk, measured := m.config.Disk.(interface{ SizeBytes() uint64 }); measured {

@@ -3,8 +3,20 @@ package survey
 import (
 	"testing"
 
+	"github.com/hivellm/nexus/raft/reserve"
 	"github.com/hivellm/nexus/tenancy"
 )
+
+func TestRoom_EndsWhereTheDiskWouldBecomeLow(t *testing.T) {
+	const needed = 30 << 20
+	var m Monitor
+	if room := m.roomOf(&Member{Disk: reserve.OK, DiskFree: needed + 100, DiskNeeded: needed}); room != 100 {
+		t.Errorf("a disk that is 100 bytes above its mark has room for %d", room)
+	}
+	if room := m.roomOf(&Member{Disk: reserve.Low, DiskFree: needed - 100, DiskNeeded: needed}); room != needed/2-100 {
+		t.Errorf("a low disk has room for %d bytes of updates", room)
+	}
+}
 
 func TestClaims_LeaveRoomForSmallWritesAfterTheDiskHasShrunk(t *testing.T) {
 	var c claims

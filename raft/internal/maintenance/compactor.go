@@ -25,14 +25,14 @@ const (
 	overdueFactor = 4
 	// trailingBytes is roughly how much log is kept behind a snapshot, for followers that lag slightly.
 	trailingBytes = 64 << 20
-	// shortTrailingBytes is the same while the disk is short.
+	// shortTrailingBytes is the same while space is scarce.
 	shortTrailingBytes = 8 << 20
 	// minTrailing and maxTrailing bound the same as a number of entries.
 	minTrailing = 128
 	maxTrailing = 1 << 16
 	// compactRetry is the pause after a failed snapshot.
 	compactRetry = 10 * time.Second
-	// reclaimEvery is the time between snapshots while the disk is low; flushBytes is about the most that one snapshot writes.
+	// reclaimEvery is the time between snapshots while space is scarce; flushBytes is about the most that one snapshot writes.
 	reclaimEvery = 15 * time.Second
 	flushBytes   = 16 << 20
 )
@@ -41,6 +41,7 @@ const (
 type CompactorConfig struct {
 	Space           func() (freeBytes, totalBytes uint64) // as last measured
 	Disk            interface{ State() reserve.State }
+	Scarce          func() bool // see reserve.Reserve.Scarce
 	SnapshotEntries uint64
 	Logger          *slog.Logger
 	Holds           *retention.Holds
@@ -128,7 +129,7 @@ func (c *Compactor) adaptTrailing() error {
 	}
 	settings := c.engine.Raft().ReloadableConfig()
 	settings.TrailingLogs = cmp.Or(c.config.SnapshotEntries, trailingEntries(entries, sizeBytes))
-	if c.config.Disk.State().Short() {
+	if c.config.Scarce() {
 		// A member that fell off the log would need room for a snapshot, and its disk is likely as short.
 		last := c.engine.Raft().LastIndex()
 		needed := last - min(last, c.config.SlowestApplied()) + 1

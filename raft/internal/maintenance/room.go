@@ -21,9 +21,9 @@ const (
 	roomPoll           = 20 * time.Millisecond
 )
 
-// crowded reports whether the log has used up its share of a disk that is short.
+// crowded reports whether the log has used up its share of a disk on which space is scarce.
 func (c *Compactor) crowded() bool {
-	if !c.config.Disk.State().Short() {
+	if !c.config.Scarce() {
 		return false
 	}
 	_, sizeBytes := c.store.Since()
@@ -31,7 +31,7 @@ func (c *Compactor) crowded() bool {
 	return sizeBytes >= max(free/freeShare, leastCrowdingBytes)
 }
 
-// AwaitRoom delays large proposals until the next snapshot if the log has used up its share of the disk, and any
+// AwaitRoom delays large proposals until the next snapshot if the log has used up its share of a short disk, and any
 // proposal while writers are slowed for a reader of the log.
 func (c *Compactor) AwaitRoom(ctx context.Context, commands [][]byte) {
 	sizeBytes := 0
@@ -41,7 +41,7 @@ func (c *Compactor) AwaitRoom(ctx context.Context, commands [][]byte) {
 	if delay := c.config.Holds.Delay(sizeBytes); delay > 0 && !protocol.Sleep(ctx, delay) {
 		return
 	}
-	for waited := time.Duration(0); sizeBytes >= smallProposalBytes && waited < maxRoomWait && c.crowded(); waited += roomPoll {
+	for waited := time.Duration(0); sizeBytes >= smallProposalBytes && waited < maxRoomWait && c.config.Disk.State().Short() && c.crowded(); waited += roomPoll {
 		select {
 		case <-time.After(roomPoll):
 		case <-ctx.Done():

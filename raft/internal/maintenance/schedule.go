@@ -41,10 +41,10 @@ func (c *Compactor) maintainLog() (err error) {
 	return err
 }
 
-// reclaim requests a snapshot every reclaimEvery while the disk is low, and returns the new start of that interval. The log hardly
-// grows then, so no snapshot would become due, and the last snapshot and the log would retain the data that users delete.
+// reclaim requests a snapshot every reclaimEvery while space is scarce, and returns the new start of that interval. The log may hardly
+// grow then, so no snapshot would become due, and the last snapshot and the log would retain the data that users delete.
 func (c *Compactor) reclaim(last time.Time) time.Time {
-	if c.config.Disk.State() != reserve.Low {
+	if !c.config.Scarce() || c.config.Disk.State() == reserve.Full {
 		return time.Now()
 	}
 	_, unflushed := c.store.Since()

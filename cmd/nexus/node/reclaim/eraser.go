@@ -166,16 +166,16 @@ func (e *Eraser) Close() {
 	}
 }
 
-// shrink purges the store of a node whose disk is short, without waiting for the deadline.
+// shrink purges the store of a node on whose disk space is scarce, without waiting for the deadline.
 func (e *Eraser) shrink(ctx context.Context) error {
 	e.mu.Lock()
 	last := e.owed().last
 	e.mu.Unlock()
 	r := e.config.Machine.Reclaimer()
-	if !e.node.DiskState().Short() || last <= e.shrunk.last || time.Since(e.shrunk.since) < shrinkEvery || r.Layered() {
+	if !e.node.DiskScarce() || last <= e.shrunk.last || time.Since(e.shrunk.since) < shrinkEvery || r.Layered() {
 		return nil
 	}
-	err := r.PurgeStore(ctx, func() bool { return e.node.DiskState().Short() })
+	err := r.PurgeStore(ctx, e.node.DiskScarce)
 	if err == nil {
 		e.shrunk = debt{time.Now(), last}
 	}
