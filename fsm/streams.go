@@ -162,21 +162,22 @@ func (b *streamBatch) follow(d *database, before, now graph.Capture) {
 }
 
 // trimTenant keeps the events of all databases of a tenant within its storage quota. The longest stream loses its oldest ones, so that a
-// busy database does not end the cursors of a quiet one. It spares the last write, which begins at an offset in the stream of written,
+// busy database does not end the cursors of a quiet one. Replaced states go first, since only an undo makes their events readable. It spares the last write, which begins at an offset in the stream of written,
 // unless written is nil.
 func (b *streamBatch) trimTenant(t *tenant, written *database, lastWrite uint64) {
 	quota, limited := t.account.Limits.MaxStorageBytes.Number()
 	for limited {
 		var longest *database
 		var total, most uint64
+		var isReplaced bool // longest
 		for _, d := range t.databases {
 			bytes := d.eventBytes(d.current().meta)
 			total += bytes
 			if d == written {
 				bytes = lastWrite - min(lastWrite, d.stream.offset)
 			}
-			if bytes > most {
-				longest, most = d, bytes
+			if replaced := t.isRetained(d.Number); bytes > 0 && (replaced && !isReplaced || replaced == isReplaced && bytes > most) {
+				longest, most, isReplaced = d, bytes, replaced
 			}
 		}
 		if total <= quota || longest == nil {

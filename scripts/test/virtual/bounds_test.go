@@ -379,6 +379,24 @@ func TestBounds_EventsOfAllDatabasesFollowTheQuota(t *testing.T) {
 	})
 }
 
+func TestBounds_EventsOfReplacedStatesGoFirst(t *testing.T) {
+	atEachLevel(t, func(s shopper, _ bool) {
+		s.setLimit("max_storage_bytes", 100_000)
+		s.run(capture("FULL"), "CREATE DATABASE staging OPTIONS {txLogEnrichment: 'FULL'}")
+		for range 5 {
+			s.runIn("staging", documents(1, 4000), "MATCH (d) DELETE d")
+		}
+		s.run("CREATE OR REPLACE DATABASE staging AS COPY OF neo4j")
+		cursor := s.cursor()
+		for range 9 {
+			s.run(documents(1, 4000), "MATCH (d) DELETE d")
+		}
+		if events := s.eventsAfter(cursor, 0); len(events) != 18 {
+			s.Errorf("the live database has %d events, want 18", len(events))
+		}
+	})
+}
+
 func TestBounds_AWriteInPartsIsJudgedByItsResult(t *testing.T) {
 	atEachLevel(t, func(s shopper, bounded bool) {
 		const rename = "MATCH (d:Document) SET d.text = d.body REMOVE d.body"
