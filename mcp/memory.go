@@ -29,7 +29,7 @@ func withMemoryHint(err error) error {
 		return err
 	}
 	hinted := *refused
-	hinted.Hint = "a call loads all facts of the entities that it changes: name fewer entities or facts in one call"
+	hinted.Hint = "a call loads all facts of the entities that it changes: name fewer entities or facts in one call, or have the limit raised"
 	return &hinted
 }
 

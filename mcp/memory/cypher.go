@@ -371,7 +371,9 @@ func (p *plan) writeErased(s update, f *fact) {
 		s.do(setRelationship, p.locate(f).with(Properties{"set": nulls.value()}).value())
 		return
 	}
-	s.do(deleteRelationship, p.locate(f).value())
+	if !slices.ContainsFunc(f.ends(), func(e *entity) bool { return p.records[e] != nil && p.records[e].erased }) { // or it goes with that node
+		s.do(deleteRelationship, p.locate(f).value())
+	}
 	for _, e := range f.ends() {
 		if e.mentioned && !f.joined {
 			s.do(deleteUnmentioned, idValue(e.id))

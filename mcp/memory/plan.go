@@ -391,7 +391,7 @@ func (p *plan) erase(f *fact) {
 func (p *plan) eraseEntity(e *entity) {
 	if r := p.record(e); !r.erased {
 		r.erased = true
-		for _, f := range p.facts(e) {
+		for f := range p.eachFact(e) {
 			p.erase(f)
 		}
 	}

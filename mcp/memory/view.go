@@ -179,6 +179,15 @@ func (v *view) facts(e *entity) []*fact {
 	return list
 }
 
+// eachFact is facts for a caller that needs no list.
+func (v *view) eachFact(e *entity) iter.Seq[*fact] {
+	return func(yield func(*fact) bool) {
+		if all(v.items(e), yield) {
+			v.linkedFacts(e)(yield)
+		}
+	}
+}
+
 // linkedFacts is facts without the items.
 func (v *view) linkedFacts(e *entity) iter.Seq[*fact] {
 	return func(yield func(*fact) bool) {
@@ -202,7 +211,7 @@ func (v *view) linked(e *entity, x *graph.Expansion) *fact {
 func (v *view) allFacts() iter.Seq[*fact] {
 	return func(yield func(*fact) bool) {
 		for id := range v.nodes(labelEntity) {
-			for _, f := range v.facts(v.entity(id)) {
+			for f := range v.eachFact(v.entity(id)) {
 				if f.subject.id == id && (!v.step() || !yield(f)) {
 					return
 				}

@@ -215,3 +215,21 @@ func TestMemory_ErasesALargeScope(t *testing.T) {
 		t.Errorf("deleted %+v, want %+v", got, want)
 	}
 }
+
+func TestMemory_ErasesAnEntityWithAllRelationshipsOfThePlan(t *testing.T) {
+	for name, arguments := range map[string]string{"delete_entities": `{"entityNames":["n0"]}`, "forget": `{"entities":["n0"],"mentions":"none"}`} {
+		r := newEmptyRigOf(t, longScale) // whose node has as much memory as the plan allows a query
+		r.run("UNWIND range(0, 4900) AS i CREATE (e:Entity {memory_fields: [], name: 'n' + i, observations: []}) " +
+			"WITH collect(e) AS all UNWIND all[1..] AS b UNWIND range(1, 10) AS j WITH all[0] AS a, b, j CREATE (a)-[:$('R' + j) {memory_fields: []}]->(b)")
+		var answer struct {
+			Result struct {
+				Content           []struct{ Text string }
+				StructuredContent struct{ Deleted memory.Counts }
+			}
+		}
+		r.must(http.MethodPost, "/mcp", tool{Name: name}.call(arguments), &answer)
+		if got, want := answer.Result.StructuredContent.Deleted, (memory.Counts{Entities: 1, Relations: 49_000}); got != want {
+			t.Errorf("%s has deleted %+v, want %+v: %.300v", name, got, want, answer.Result.Content)
+		}
+	}
+}

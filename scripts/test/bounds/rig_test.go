@@ -78,11 +78,13 @@ type rig struct {
 	key     string
 }
 
-func newEmptyRig(t *testing.T) *rig {
+func newEmptyRig(t *testing.T) *rig { return newEmptyRigOf(t, size.Long(smallScale, longScale)) }
+
+func newEmptyRigOf(t *testing.T, s scale) *rig {
 	if size.RaceDetector {
 		t.Log("the race detector distorts memory and time, so only the calls' ends are checked")
 	}
-	r := &rig{scale: size.Long(smallScale, longScale), t: t}
+	r := &rig{scale: s, t: t}
 	r.cluster = apitest.StartWith(t, 1, apitest.Options{QueryMemoryBytes: r.queryBytes})
 	r.node = r.cluster.Nodes[0]
 	// Each input stands for the burst of a tenant that has rested.
