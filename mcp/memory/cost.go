@@ -26,34 +26,50 @@ const (
 	largeValueBytes = 4 << 10
 )
 
-// step counts a little work, and reports whether to go on.
-func (v *view) step() bool {
-	if v.steps++; v.steps%stepsPerPace == 0 {
-		v.fail(v.pace(v.bytes))
+// pacer counts the work and the memory of a view, and keeps the reason to stop.
+type pacer struct {
+	pace  func(heldBytes int64) error
+	err   error
+	steps int
+	// bytes is the memory that the view holds, and largestList the part of it that holdList has charged.
+	bytes, largestList int64
+}
+
+// fail keeps the first error.
+func (p *pacer) fail(err error) {
+	if p.err == nil {
+		p.err = err
 	}
-	return v.err == nil
+}
+
+// step counts a little work, and reports whether to go on.
+func (p *pacer) step() bool {
+	if p.steps++; p.steps%stepsPerPace == 0 {
+		p.fail(p.pace(p.bytes))
+	}
+	return p.err == nil
 }
 
 // checkpoint is step for much work, such as one item of a caller's list.
-func (v *view) checkpoint() bool {
-	v.fail(v.pace(v.bytes))
-	return v.err == nil
+func (p *pacer) checkpoint() bool {
+	p.fail(p.pace(p.bytes))
+	return p.err == nil
 }
 
 // hold charges memory until the view ends, and is a step.
-func (v *view) hold(bytes int64) bool {
-	if v.bytes += bytes; bytes > largeValueBytes {
-		return v.checkpoint()
+func (p *pacer) hold(bytes int64) bool {
+	if p.bytes += bytes; bytes > largeValueBytes {
+		return p.checkpoint()
 	}
-	return v.step()
+	return p.step()
 }
 
 // holdList charges a list of an entity's facts that has reached a size. Callers drop such a list before they ask for the next, or charge
 // what they keep of it, so only the largest counts.
-func (v *view) holdList(bytes int64) bool {
-	more := max(0, bytes-v.largestList)
-	v.largestList += more
-	return v.hold(more)
+func (p *pacer) holdList(bytes int64) bool {
+	more := max(0, bytes-p.largestList)
+	p.largestList += more
+	return p.hold(more)
 }
 
 func (p Properties) bytes() int64 {

@@ -85,7 +85,7 @@ var (
 type update struct {
 	checks map[check][]value.Value
 	steps  map[step][]value.Value
-	hold   func(bytes int64) bool // see view.hold
+	hold   func(bytes int64) bool // see pacer.hold
 }
 
 func (s update) check(c check, row value.Value) {

@@ -17,12 +17,7 @@ type view struct {
 	writer Writer
 	marks  bool // see Memory.Marks
 	now    time.Time
-	err    error
-
-	pace  func(int64) error
-	steps int
-	// bytes is the memory that the view holds, and largestList the part of it that holdList has charged.
-	bytes, largestList int64
+	pacer
 
 	entities map[graph.NodeID]*entity            // so that an entity has one address
 	entries  map[*entity]map[string]graph.NodeID // their nodes with labelEntry, once they were needed
@@ -44,15 +39,8 @@ const tick = time.Millisecond
 
 func newView(g *graph.Graph, scope string, pace func(int64) error) *view {
 	return &view{
-		g: g, scope: scope, members: map[string][]graph.NodeID{}, pace: pace, now: time.Now().UTC().Truncate(tick),
+		g: g, scope: scope, members: map[string][]graph.NodeID{}, pacer: pacer{pace: pace}, now: time.Now().UTC().Truncate(tick),
 		entities: map[graph.NodeID]*entity{}, entries: map[*entity]map[string]graph.NodeID{},
-	}
-}
-
-// fail keeps the first error.
-func (v *view) fail(err error) {
-	if v.err == nil {
-		v.err = err
 	}
 }
 
