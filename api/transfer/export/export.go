@@ -94,7 +94,8 @@ func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace f
 	if err != nil {
 		return 0, err
 	}
-	w := &walk{ctx: ctx, graph: g, kinds: e.kinds, pace: func(itemBytes int64) error { return pace(names + itemBytes) }}
+	w := &walk{ctx: ctx, graph: g, kinds: e.kinds}
+	w.pace = func(itemBytes int64) error { return pace(names + w.schemaBytes + itemBytes) }
 	if err := w.pace(0); err != nil {
 		return 0, err
 	}
@@ -126,6 +127,8 @@ type walk struct {
 	pace  func(memoryBytes int64) error
 	// reserved is the memory of the largest entity so far, whose text has grown the buffer.
 	reserved int64
+	// schemaBytes is the memory of the statements that create the indexes and constraints.
+	schemaBytes int64
 }
 
 func (w *walk) each(visit func(*item) error) error {
@@ -214,16 +217,18 @@ func (w *walk) schema() ([]item, error) {
 	if !w.kinds[record.Schema] {
 		return nil, nil
 	}
-	var found definitions
+	w.schemaBytes = 0
+	listed := &definitions{walk: w}
 	for _, text := range schemaQueries {
 		query, err := cypher.Prepare(text)
 		if err == nil {
-			_, err = cypher.Read(w.ctx, query, w.graph, cypher.Options{}, &found)
+			_, err = cypher.Read(w.ctx, query, w.graph, cypher.Options{Pacer: listed}, listed)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("list the schema: %w", err)
+			return nil, fmt.Errorf("list the schema: %w", cmp.Or(listed.stopped, err))
 		}
 	}
+	found := listed.items
 	slices.SortFunc(found, func(a, b item) int { return cmp.Compare(a.id, b.id) })
 	if w.graph.Meta().Expiry.Rules > 0 {
 		found = slices.Insert(found, 0, item{kind: record.Schema, names: []string{record.PauseExpiry}})
@@ -235,14 +240,38 @@ func (w *walk) schema() ([]item, error) {
 	return found, err
 }
 
-// definitions collects the rows of schemaQueries.
-type definitions []item
+// definitions collects the rows of schemaQueries, which run within the memory and the time slices of the export.
+type definitions struct {
+	walk  *walk
+	items []item
+	// queryBytes is what the running query holds.
+	queryBytes int64
+	// stopped is the export's reason to end, which the query would report as its time limit.
+	stopped error
+}
+
+// statementCopies is how many times its size a statement takes while it is parsed and written again.
+const statementCopies = 4
+
+// Pace implements exec.Pacer.
+func (d *definitions) Pace(_ uint64, memoryBytes int64) error {
+	d.queryBytes, d.stopped = memoryBytes, d.walk.pace(memoryBytes)
+	return d.stopped
+}
+
+// Over implements exec.Pacer. The export keeps its time slice.
+func (*definitions) Over() {}
 
 // Columns implements cypher.Sink.
 func (*definitions) Columns([]string) error { return nil }
 
 // Row implements cypher.Sink.
 func (d *definitions) Row(_ *graph.Graph, row []value.Value) error {
+	size := int64(len(row[1].Str()))
+	if err := d.walk.pace(d.queryBytes + statementCopies*size); err != nil {
+		return err
+	}
+	d.walk.schemaBytes += size
 	query, err := parse.Parse(row[1].Str())
 	if err != nil {
 		return err
@@ -253,6 +282,6 @@ func (d *definitions) Row(_ *graph.Graph, row []value.Value) error {
 	case *ast.CreateConstraint:
 		create.IfNotExists = true
 	}
-	*d = append(*d, item{kind: record.Schema, id: uint64(row[0].Int()), names: []string{ast.String(query.Statement)}})
+	d.items = append(d.items, item{kind: record.Schema, id: uint64(row[0].Int()), names: []string{ast.String(query.Statement)}})
 	return nil
 }

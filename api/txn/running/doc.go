@@ -116,7 +116,8 @@
 //     waited for 100 ms. A node that is short of memory aborts the largest such writes of a tenant above its share.
 //   - An answer over RPC is charged twice as it is encoded, from 32 KiB on. While it waits for its client, other tenants'
 //     need for memory can close its connection.
-//   - An export is charged twice the escaped texts of its largest entity and of all names in the database.
+//   - An export is charged twice the escaped texts of its largest entity and of all names in the database, and once the statements
+//     of its schema.
 //   - A record of an import is charged by its characters, punctuation most, as they go to the parser. The largest record so
 //     far counts.
 //
