@@ -1,5 +1,10 @@
 package memory
 
+import (
+	"github.com/hivellm/nexus/graph"
+	"github.com/hivellm/nexus/graph/value"
+)
+
 // A view charges what it keeps before it goes on, and the charge is also a step towards its next checkpoint. Plans are built from a few
 // kinds of parts, so only the functions that add such a part charge: record, file, erase, claimOf, say, and the rows of an update.
 // TestMemory_ChargesWhatItHolds in scripts/test/bounds compares these estimates with the heap.
@@ -31,8 +36,8 @@ type pacer struct {
 	pace  func(heldBytes int64) error
 	err   error
 	steps int
-	// bytes is the memory that the view holds, and largestList the part of it that holdList has charged.
-	bytes, largestList int64
+	// bytes is the memory that the view holds, and the others are the parts of it that holdList and mayDecode have charged.
+	bytes, largestList, largestRecord int64
 }
 
 // fail keeps the first error.
@@ -72,11 +77,29 @@ func (p *pacer) holdList(bytes int64) bool {
 	return p.hold(more)
 }
 
+// mayDecode precedes the decoding of all properties of a node or a relationship, which Cypher may have filled with long lists. As with
+// holdList, only the largest counts.
+func (v *view) mayDecode(kind graph.EntityKind, id uint64) bool {
+	bytes := int64(graph.DecodedBytes(v.g, kind, id))
+	if bytes == 0 {
+		return v.err == nil
+	}
+	more := max(0, bytes-v.largestRecord)
+	v.largestRecord, v.bytes = v.largestRecord+more, v.bytes+more
+	return v.checkpoint()
+}
+
 func (p Properties) bytes() int64 {
 	if len(p) == 0 {
 		return 0
 	}
-	return mapBytes + propertyBytes*int64(len(p))
+	bytes := mapBytes + propertyBytes*int64(len(p))
+	for _, v := range p {
+		if v.Kind() == value.KindList {
+			bytes += v.Spread()
+		}
+	}
+	return bytes
 }
 
 func (f *fact) bytes() int64 { return factBytes + f.properties.bytes() + f.added.properties.bytes() }

@@ -40,6 +40,9 @@ func brief(p Properties) Properties {
 	p = maps.Clone(p)
 	for name, v := range p {
 		if value.EncodedLen(v) > maxShownValue {
+			if v.Kind() == value.KindList { // its text would be as long as the whole list
+				v = value.List(first(v.List(), maxLine))
+			}
 			p[name] = value.String(shorten(TextOf(v), maxLine))
 		}
 	}

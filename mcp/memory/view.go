@@ -117,7 +117,7 @@ var ownProperties = []string{"name", "entityType", "aliases", "observations", "e
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {
 	p := Properties{}
-	if !e.fresh {
+	if !e.fresh && v.mayDecode(graph.NodeEntity, uint64(e.id)) {
 		v.g.VisitNodeProperties(e.id, func(key graph.PropertyKey, x value.Value) bool {
 			if name := v.g.PropertyKeyName(key); !slices.Contains(ownProperties, name) {
 				p[name] = x
@@ -226,6 +226,9 @@ func (v *view) relation(id graph.RelationshipID) *fact {
 		return nil
 	}
 	f := &fact{form: asRelationship, id: uint64(id), subject: v.entity(r.Start), object: v.entity(r.End), text: v.g.TypeName(r.Type)}
+	if !v.mayDecode(graph.RelationshipEntity, uint64(id)) {
+		return f
+	}
 	fields := value.Null
 	v.g.VisitRelationshipProperties(id, func(key graph.PropertyKey, x value.Value) bool {
 		if name := v.g.PropertyKeyName(key); name == propertyFields {

@@ -35,6 +35,7 @@ func largeDataSets() []largeData {
 	return []largeData{
 		{"aliases", always("CREATE (:Entity {name: 'e#', aliases: [i IN range(1, 60000) | 'a#x' + i]})"), []string{"open_nodes"}, ""},
 		{"observations", always("CREATE (:Entity {name: 'e#', observations: [apoc.text.repeat('Äb ', 200000)]})"), []string{"search_nodes"}, ""},
+		{"numbers", always("CREATE (:Entity {name: 'e#', x: [i IN range(1, 400000) | 1]})"), []string{"read_graph"}, ""},
 		{"markers", always("CREATE (:__NexusMigration {name: [i IN range(1, 400000) | true], applied: [i IN range(1, 400000) | true]})"), []string{"write_cypher"}, "CREATE ()"},
 		{
 			"labels", always("CREATE (n) SET n:$([i IN range(1, 200) | 'L#x' + i + apoc.text.repeat('é', 200)])"), []string{"read_cypher"},
@@ -75,6 +76,15 @@ func TestRows_OfLargeNodesStayWithinBounds(t *testing.T) {
 		}
 		r.attack(t, http.MethodPost, "/db/neo4j/tx/commit", fixed(label, fmt.Sprintf(`{"statements":[{"statement":%q}]}`, read)))
 	}
+}
+
+// The statements of a schema repeat the names of its properties, so they can be far larger than the database.
+func TestExport_OfALargeSchemaStaysWithinBounds(t *testing.T) {
+	r := newEmptyRig(t)
+	for i := range size.Long(12, 45) {
+		r.run(fmt.Sprintf("CREATE INDEX FOR (n:X%d) ON (%s)", i, repeatedFor(256, "n.p%d"+strings.Repeat("x", 4000), ", ")))
+	}
+	r.attack(t, http.MethodGet, "/export", input{name: "schema", connections: 3 * r.connections})
 }
 
 // The other tests send large requests. Here the requests are small, and the tenant's data is large.
