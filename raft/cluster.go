@@ -58,12 +58,13 @@ func (n *Node) ClaimRewrite(tenant tenancy.ID, sizeBytes, laterBytes uint64) err
 	return n.monitor.ClaimRewrite(tenant, sizeBytes, laterBytes)
 }
 
-// UnclaimedRoomBytes returns the largest size that ClaimRoom would accept now.
+// UnclaimedRoomBytes returns the largest size that ClaimRoom would accept now for a delete.
 func (n *Node) UnclaimedRoomBytes(tenant tenancy.ID) uint64 { return n.monitor.RoomBytes(tenant) }
 
-// ClaimRoom announces bytes that every disk will take, and returns a *DiskError if one of them needs that room to get smaller.
-func (n *Node) ClaimRoom(tenant tenancy.ID, sizeBytes uint64) error {
-	return n.monitor.ClaimRoom(tenant, sizeBytes)
+// ClaimRoom announces bytes that every disk will take, and returns a *DiskError if one of them needs that room to get smaller, or
+// for tenants that store less than storedBytes.
+func (n *Node) ClaimRoom(tenant tenancy.ID, sizeBytes, storedBytes uint64) error {
+	return n.monitor.ClaimRoom(tenant, sizeBytes, storedBytes)
 }
 
 // BootstrapRefusal returns the reason why this node can neither create nor join a cluster. It is nil once the node is

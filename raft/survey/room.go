@@ -51,7 +51,7 @@ func (c *claims) left(tenant tenancy.ID, room uint64) uint64 {
 // less subtracts, and stops at zero.
 func less(a, b uint64) uint64 { return a - min(a, b) }
 
-// RoomBytes returns the largest size that ClaimRoom would accept now.
+// RoomBytes returns the largest size that ClaimRoom would accept now for a delete.
 func (m *Monitor) RoomBytes(tenant tenancy.ID) uint64 {
 	room, _ := m.measuredRoom()
 	m.claims.mu.Lock()
@@ -61,8 +61,12 @@ func (m *Monitor) RoomBytes(tenant tenancy.ID) uint64 {
 
 // ClaimRoom announces that a tenant will add so many bytes to every disk. It returns a *DiskError if that is more than its share of
 // what a voter's disk can take.
-func (m *Monitor) ClaimRoom(tenant tenancy.ID, sizeBytes uint64) error {
+//
+// storedBytes is what the tenant has already, or 0 for a write that frees more than it adds. The tenant leaves half as much of the room
+// untouched, up to sparedBytes. A share of the room alone would not do, since the tenant could take that share again and again.
+func (m *Monitor) ClaimRoom(tenant tenancy.ID, sizeBytes, storedBytes uint64) error {
 	room, node := m.measuredRoom()
+	room = less(room, min(storedBytes/2, sparedBytes))
 	c := &m.claims
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -49,7 +49,12 @@ func (q *writeQueue) claimForGrowth(changes *graph.Changes, base, from, to graph
 	if to.Bytes <= max(base.Bytes, from.Bytes) {
 		return nil
 	}
-	return q.set.config.Node.ClaimRoom(q.place.Tenant, diskCopies*min(to.Bytes-from.Bytes, loggedBytes(changes)))
+	return q.set.config.Node.ClaimRoom(q.place.Tenant, diskCopies*min(to.Bytes-from.Bytes, loggedBytes(changes)), q.storedBytes(from))
+}
+
+// storedBytes returns what the tenant keeps on a disk, as far as it is known while a write to one of its databases has reached a version.
+func (q *writeQueue) storedBytes(reached graph.Meta) uint64 {
+	return max(q.set.config.Machine.Registry().Usage(q.place.Tenant).Bytes, reached.Bytes) + reached.Capture.Bytes
 }
 
 // loggedBytes returns what changes take in the log.
@@ -72,7 +77,7 @@ func (q *writeQueue) claimForLog(changes *graph.Changes, from, to graph.Meta) er
 	if logged <= covered {
 		return nil
 	}
-	return q.set.config.Node.ClaimRoom(q.place.Tenant, logged-covered)
+	return q.set.config.Node.ClaimRoom(q.place.Tenant, logged-covered, 0)
 }
 
 // claimForEvents claims room for the events that a write or its part appends between two versions.
@@ -80,11 +85,14 @@ func (q *writeQueue) claimForEvents(base, from, to graph.Meta) error {
 	if to.Capture.Bytes <= from.Capture.Bytes || to.Capture.First != from.Capture.First && from.Capture.Mode != graph.CaptureOff {
 		return nil // a move that begins a stream anew takes over its source's count
 	}
-	err := q.set.config.Node.ClaimRoom(q.place.Tenant, diskCopies*(to.Capture.Bytes-from.Capture.Bytes))
-	if err != nil && to.Bytes < base.Bytes {
+	sizeBytes := diskCopies * (to.Capture.Bytes - from.Capture.Bytes)
+	if to.Bytes >= base.Bytes {
+		return q.set.config.Node.ClaimRoom(q.place.Tenant, sizeBytes, q.storedBytes(from))
+	}
+	if q.set.config.Node.ClaimRoom(q.place.Tenant, sizeBytes, 0) != nil {
 		return errNoRoomForEvents
 	}
-	return err
+	return nil
 }
 
 // freeingRewriteBytes is how much a write may rewrite without a claim if it frees as much. So a full disk lets through the removal

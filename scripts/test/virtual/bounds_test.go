@@ -264,11 +264,29 @@ func TestBounds_OneTenantsEventsLeaveRoomForOthers(t *testing.T) {
 		node := s.Nodes[0].Raft
 		busy, quiet := apitest.Authenticate(s.T, s.Nodes[0], s.key).Tenant(), tenancy.ID{}
 		room := node.UnclaimedRoomBytes(quiet)
-		for node.ClaimRoom(busy, room/100) == nil {
+		for node.ClaimRoom(busy, room/100, 0) == nil {
 		}
 		if left := node.UnclaimedRoomBytes(quiet); left < 8<<20 {
 			s.Errorf("%d of %d bytes are left", left, room)
 		}
+	})
+}
+
+func TestBounds_ALargeTenantLeavesTheLastRoomToSmallOnes(t *testing.T) {
+	withShopper(t, 1, func(large shopper) {
+		var free atomic.Uint64
+		free.Store(1 << 30)
+		large.Nodes[0].Stop(large.T)
+		large.Nodes[0].FreeBytes = free.Load
+		large.restart(large.T, 0)
+		small := large.neighbour("small")
+		large.run(documents(80, 100_000))
+		time.Sleep(10 * time.Second)
+		free.Store(free.Load() - large.Nodes[0].Raft.UnclaimedRoomBytes(tenancy.ID{}) - 29<<20) // which leaves 3 of the 32 MiB that are spared
+		time.Sleep(10 * time.Second)
+		expect(large.T, "a small write of the large tenant", large.query(0, large.key, documents(1, 100)), apierror.Overloaded)
+		small.run(documents(1, 100_000))
+		large.run("MATCH (d:Document) WITH d LIMIT 60 DELETE d", documents(1, 100))
 	})
 }
 
