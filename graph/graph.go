@@ -147,13 +147,18 @@ func (g *Graph) NodeProperty(id NodeID, key PropertyKey) value.Value {
 
 // PropertyNamed returns a property of a node or relationship by its name, or null.
 func (g *Graph) PropertyNamed(entity EntityKind, id uint64, name string) value.Value {
+	return decodeFound(findNamed(g, entity, id, name))
+}
+
+// findNamed is findProperty by a name, and records the read.
+func findNamed(g *Graph, entity EntityKind, id uint64, name string) (raw []byte, floats bool) {
 	if r := g.reads; r != nil {
 		r.setProperty([...]*entityReads{NodeEntity: &r.nodes, RelationshipEntity: &r.relationships}[entity], int(entity), id, name)
 	}
 	if key, known := g.names[keyNames].id(name); known {
-		return decodeFound(g.findProperty(entity, id, PropertyKey(key)))
+		return g.findProperty(entity, id, PropertyKey(key))
 	}
-	return value.Null
+	return nil, false
 }
 
 // NodeProperties returns all properties of a node. The map is empty if the node does not exist.

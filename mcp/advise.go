@@ -61,7 +61,7 @@ func (w *work) explainEmpty(a arguments, out *queryResult, text string, paramete
 	request := w.request(a)
 	request.Bookmark = out.summary.Bookmark
 	err := w.service.View(w.context, request, func(g *graph.Graph, pace func(int64) error) error {
-		out.notes = append(out.notes, advice.Notes(g, text, parameters, func() error { return pace(0) })...)
+		out.notes = append(out.notes, advice.Notes(g, text, parameters, pace)...)
 		return pace(0)
 	})
 	if err != nil {

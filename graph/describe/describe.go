@@ -63,10 +63,9 @@ func Graph(g *graph.Graph, pause func() error) (Description, error) {
 	labels, types := d.frequent(Labels(g)), d.frequent(RelationshipTypes(g))
 	share := shareOf(len(labels) + len(types))
 	for _, counted := range labels {
-		properties := propertySample{g: g, kind: kindName}
+		properties := propertySample{g: g, kind: kindName, pause: pause}
 		for id := range someNodes(g, counted.Name, share) {
-			properties.node(id)
-			if err := pause(); err != nil {
+			if err := properties.node(id); err != nil {
 				return Description{}, err
 			}
 		}
@@ -74,11 +73,10 @@ func Graph(g *graph.Graph, pause func() error) (Description, error) {
 	}
 	patterns := map[Pattern]uint64{}
 	for _, counted := range types {
-		properties := propertySample{g: g, kind: kindName}
+		properties := propertySample{g: g, kind: kindName, pause: pause}
 		for id := range someRelationships(g, counted.Name, share) {
-			properties.relationship(id)
 			d.notePatterns(g, patterns, id, counted.Name)
-			if err := pause(); err != nil {
+			if err := properties.relationship(id); err != nil {
 				return Description{}, err
 			}
 		}

@@ -77,3 +77,25 @@ func TestGraph_AWideGraphIsToldInPart(t *testing.T) {
 		t.Error("the description contains a name that is too long")
 	}
 }
+
+func TestSamples_StopWithinAnEntityOfLongLists(t *testing.T) {
+	draft := graph.NewDraft(graph.Empty(), graph.VersionID{Term: 1, Sequence: 1}, graph.DraftLimits{})
+	list := value.List(slices.Repeat([]value.Value{value.Int(1)}, 10_000))
+	id, err := draft.CreateNode(nil, nil)
+	if err == nil {
+		_, err = draft.CreateRelationship("R", id, id, value.NewMap([]string{"a", "b", "c"}, []value.Value{list, list, list}))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	decoded := 0
+	_, err = Relationships(draft.Graph(), func(value.Value) string { decoded++; return "" }, func(int) error {
+		if decoded > 0 {
+			return context.Canceled
+		}
+		return nil
+	})
+	if decoded != 1 || !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v after %d lists, want the end after the first", err, decoded)
+	}
+}

@@ -42,7 +42,7 @@ const nameBytes = 32
 func (s *groups) of(key string, names func() []string, whole bool) (*propertySample, error) {
 	found, bytes := s.known[key], 0
 	if found == nil {
-		found = &group{names: names(), sample: propertySample{g: s.g, kind: s.kind}}
+		found = &group{names: names(), sample: propertySample{g: s.g, kind: s.kind, pause: func() error { return s.charge(0) }}}
 		s.known[key] = found
 		for _, name := range found.names {
 			bytes += nameBytes + len(name)
@@ -90,10 +90,12 @@ func Nodes(g *graph.Graph, kind func(value.Value) string, charge func(bytes int)
 		}
 		if has = g.NodeLabels(id, has[:0]); len(has) == 0 {
 			sample, err := found.ofNode(id, nil, g.Meta().Nodes <= share)
+			if err == nil {
+				err = sample.node(id)
+			}
 			if err != nil {
 				return nil, err
 			}
-			sample.node(id)
 		}
 	}
 	seen := map[graph.NodeID]bool{} // the nodes with several labels: each counts once
@@ -110,13 +112,15 @@ func Nodes(g *graph.Graph, kind func(value.Value) string, charge func(bytes int)
 			if len(has) > 1 {
 				seen[id] = true
 			}
-			sample.node(id)
+			if err := sample.node(id); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return found.list(), nil
 }
 
-// Relationships samples the relationships of every type like Nodes. It calls charge for each type.
+// Relationships samples the relationships of every type like Nodes.
 func Relationships(g *graph.Graph, kind func(value.Value) string, charge func(bytes int) error) ([]Group, error) {
 	types := RelationshipTypes(g)
 	found, share := groups{g, kind, charge, map[string]*group{}}, shareOf(len(types))
@@ -126,7 +130,9 @@ func Relationships(g *graph.Graph, kind func(value.Value) string, charge func(by
 			return nil, err
 		}
 		for id := range someRelationships(g, t.Name, share) {
-			sample.relationship(id)
+			if err := sample.relationship(id); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return found.list(), nil

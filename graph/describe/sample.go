@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -43,6 +44,8 @@ func someRelationships(g *graph.Graph, name string, most uint64) iter.Seq[graph.
 type propertySample struct {
 	g        *graph.Graph
 	kind     func(value.Value) string
+	pause    func() error
+	err      error // of pause
 	entities uint64
 	keys     map[graph.PropertyKey]*Property
 }
@@ -50,15 +53,20 @@ type propertySample struct {
 // kindName is the usual name of a value's type.
 func kindName(v value.Value) string { return v.Kind().String() }
 
-func (s *propertySample) node(id graph.NodeID) {
+func (s *propertySample) node(id graph.NodeID) error {
 	s.entities++
 	s.g.VisitNodeProperties(id, s.note)
+	return cmp.Or(s.err, s.pause())
 }
 
-func (s *propertySample) relationship(id graph.RelationshipID) {
+func (s *propertySample) relationship(id graph.RelationshipID) error {
 	s.entities++
 	s.g.VisitRelationshipProperties(id, s.note)
+	return cmp.Or(s.err, s.pause())
 }
+
+// largeValueBytes is the decoded size from which a sample pauses after one value. It keeps no value, so it reserves no memory for them.
+const largeValueBytes = 64 << 10
 
 func (s *propertySample) note(key graph.PropertyKey, v value.Value) bool {
 	p := s.keys[key]
@@ -73,5 +81,8 @@ func (s *propertySample) note(key graph.PropertyKey, v value.Value) bool {
 	if kind := s.kind(v); !slices.Contains(p.Kinds, kind) {
 		p.Kinds = append(p.Kinds, kind)
 	}
-	return true
+	if v.Spread() > largeValueBytes {
+		s.err = s.pause()
+	}
+	return s.err == nil
 }

@@ -31,16 +31,16 @@ type owner struct {
 
 // review compares a query with a graph.
 type review struct {
-	g          *graph.Graph
+	g          graph.Reserving
 	parameters *value.Map
 	owners     map[string]owner
-	pace       func() error
+	pace       func(heldBytes int64) error
 	visits     int
 	notes      []string
 }
 
 // Notes returns the reasons why a query may have found nothing. It calls pace between its looks, and ends early after an error.
-func Notes(g *graph.Graph, query string, parameters *value.Map, pace func() error) []string {
+func Notes(g *graph.Graph, query string, parameters *value.Map, pace func(heldBytes int64) error) []string {
 	if len(query) > maxQueryBytes {
 		return nil
 	}
@@ -48,7 +48,8 @@ func Notes(g *graph.Graph, query string, parameters *value.Map, pace func() erro
 	if err != nil {
 		return nil
 	}
-	r := &review{g: g, parameters: parameters, pace: pace, owners: map[string]owner{}}
+	r := &review{parameters: parameters, pace: pace, owners: map[string]owner{}}
+	r.g = graph.Reserving{Graph: g, Reserve: r.reserve}
 	ast.Walk(tree, r.visit)
 	return r.notes
 }
@@ -72,9 +73,17 @@ func (r *review) visit(node ast.Node) bool {
 
 // spend counts a look at so many bytes, and reports whether there are looks left.
 func (r *review) spend(bytes int) bool {
-	if r.visits < maxVisits && r.pace() == nil {
+	if r.visits < maxVisits && r.pace(0) == nil {
 		r.visits += 1 + bytes/visitBytes
 	} else {
+		r.visits = maxVisits
+	}
+	return r.visits < maxVisits
+}
+
+// reserve precedes the decoding of large properties. It uses up the looks if too few are left for them.
+func (r *review) reserve(bytes int) bool {
+	if r.visits+bytes/visitBytes >= maxVisits || r.pace(int64(bytes)) != nil {
 		r.visits = maxVisits
 	}
 	return r.visits < maxVisits

@@ -1,12 +1,10 @@
 package memory
 
-import (
-	"github.com/hivellm/nexus/graph"
-	"github.com/hivellm/nexus/graph/value"
-)
+import "github.com/hivellm/nexus/graph/value"
 
 // A view charges what it keeps before it goes on, and the charge is also a step towards its next checkpoint. Plans are built from a few
 // kinds of parts, so only the functions that add such a part charge: record, file, erase, claimOf, say, and the rows of an update.
+// A view reads the graph only through graph.Reserving, so it cannot decode a large property without a charge.
 // TestMemory_ChargesWhatItHolds in scripts/test/bounds compares these estimates with the heap.
 const (
 	// itemBytes is for an entity, a line of a report, or an entry of a map with little behind it.
@@ -36,8 +34,8 @@ type pacer struct {
 	pace  func(heldBytes int64) error
 	err   error
 	steps int
-	// bytes is the memory that the view holds, and the others are the parts of it that holdList and mayDecode have charged.
-	bytes, largestList, largestRecord int64
+	// bytes is the memory that the view holds, and the others are the parts of it that holdList and holdDecoded have charged.
+	bytes, largestList, largestDecoded int64
 }
 
 // fail keeps the first error.
@@ -77,16 +75,11 @@ func (p *pacer) holdList(bytes int64) bool {
 	return p.hold(more)
 }
 
-// mayDecode precedes the decoding of all properties of a node or a relationship, which Cypher may have filled with long lists. As with
-// holdList, only the largest counts.
-func (v *view) mayDecode(kind graph.EntityKind, id uint64) bool {
-	bytes := int64(graph.DecodedBytes(v.g, kind, id))
-	if bytes == 0 {
-		return v.err == nil
-	}
-	more := max(0, bytes-v.largestRecord)
-	v.largestRecord, v.bytes = v.largestRecord+more, v.bytes+more
-	return v.checkpoint()
+// holdDecoded charges properties that a view is about to decode. As with holdList, only the largest count.
+func (p *pacer) holdDecoded(bytes int) bool {
+	more := max(0, int64(bytes)-p.largestDecoded)
+	p.largestDecoded, p.bytes = p.largestDecoded+more, p.bytes+more
+	return p.checkpoint()
 }
 
 func (p Properties) bytes() int64 {

@@ -261,7 +261,7 @@ func (p *plan) guard(s update, r *record) {
 	if len(r.statements) > 0 {
 		s.check(statementsChanged, Properties{"id": id, "facts": r.statements.value()}.value())
 	}
-	if r.whole && p.mayDecode(graph.NodeEntity, uint64(r.id)) {
+	if r.whole {
 		s.check(entityChanged, Properties{"id": id, "properties": value.MapOf(p.g.NodeProperties(r.id))}.value())
 	} else if len(r.read) == 0 {
 		return

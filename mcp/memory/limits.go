@@ -127,7 +127,7 @@ func (m Memory) Scopes(paging Paging) (list ScopeList, err error) {
 				list.Next = name
 				break
 			}
-			own := newView(v.g, name, v.pace)
+			own := newView(v.g.Graph, name, v.pace)
 			list.Scopes = append(list.Scopes, ScopeUsage{name, own.measure().Usage, own.limits()})
 			room, steps = room-m.Size(list.Scopes[i]), steps+own.steps
 			v.fail(own.err)

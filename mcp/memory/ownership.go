@@ -116,9 +116,6 @@ func (v additionFinder) fieldsOf(e *entity) []string {
 
 // additionsTo names the labels and properties of a node besides some, and the types of its relationships that are not own.
 func (v additionFinder) additionsTo(id graph.NodeID, labels, properties []string, own func(*graph.Expansion) bool) (found []string) {
-	if !v.mayDecode(graph.NodeEntity, uint64(id)) {
-		return nil
-	}
 	for _, label := range v.g.LabelStrings(id) {
 		if !slices.Contains(labels, label) {
 			found = append(found, "the label "+label)
@@ -234,14 +231,9 @@ func (f *fact) overwrites(stored *fact) bool {
 
 // guardSize adds the check that nothing is added to a node which the plan deletes, or to its outgoing relationships.
 func (p *plan) guardSize(s update, id graph.NodeID) {
-	if !p.mayDecode(graph.NodeEntity, uint64(id)) {
-		return
-	}
 	size := len(p.g.LabelStrings(id)) + p.g.NodeProperties(id).Len() + int(p.g.Degree(id, graph.Incoming, nil))
 	for x := range p.links(&entity{id: id}, graph.Outgoing) {
-		if p.mayDecode(graph.RelationshipEntity, uint64(x.Relationship())) {
-			size += 1 + p.g.RelationshipProperties(x.Relationship()).Len()
-		}
+		size += 1 + p.g.RelationshipProperties(x.Relationship()).Len()
 	}
 	s.check(nodeGrew, Properties{"id": idValue(id), "size": value.Int(int64(size))}.value())
 }

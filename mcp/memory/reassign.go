@@ -102,9 +102,6 @@ func (p *plan) rawLink(x *graph.Expansion) *fact {
 	stored, _ := p.g.Relationship(x.Relationship())
 	end := func(id graph.NodeID) *entity { return cmp.Or(p.entity(id), &entity{id: id}) }
 	f := &fact{form: asRelationship, id: uint64(x.Relationship()), subject: end(stored.Start), object: end(stored.End), text: p.g.TypeName(x.Type()), properties: Properties{}}
-	if !p.mayDecode(graph.RelationshipEntity, f.id) {
-		return f
-	}
 	p.g.VisitRelationshipProperties(x.Relationship(), func(key graph.PropertyKey, v value.Value) bool {
 		f.properties[p.g.PropertyKeyName(key)] = v
 		return true

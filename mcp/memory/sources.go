@@ -150,7 +150,7 @@ func (s *sources) passing(w Filter) members {
 
 // mayHave returns a test for whether a node or relationship may have a statement with wanted times, which is cheaper than loading its
 // fact. property is the graph's method that reads one.
-func mayHave[ID any](g *graph.Graph, property func(ID, graph.PropertyKey) value.Value, wanted func(*statement) bool) func(ID) bool {
+func mayHave[ID any](g graph.Reserving, property func(ID, graph.PropertyKey) value.Value, wanted func(*statement) bool) func(ID) bool {
 	reader := func(name string) func(ID) value.Value {
 		if key, known := g.PropertyKey(name); known {
 			return func(id ID) value.Value { return property(id, key) }

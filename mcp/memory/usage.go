@@ -81,13 +81,7 @@ func (t *tally) size(name string, v value.Value) (bytes int64) {
 }
 
 func storedBytes[ID ~uint64](t *tally, visit func(ID, func(graph.PropertyKey, value.Value) bool), id ID) int64 {
-	bytes, kind := int64(recordBytes), graph.RelationshipEntity
-	if _, isNode := any(id).(graph.NodeID); isNode {
-		kind = graph.NodeEntity
-	}
-	if !t.mayDecode(kind, uint64(id)) {
-		return 0
-	}
+	bytes := int64(recordBytes)
 	visit(id, func(key graph.PropertyKey, v value.Value) bool {
 		bytes += t.size(t.g.PropertyKeyName(key), v)
 		return true

@@ -12,7 +12,7 @@ import (
 
 // view reads the memory in one version. After an error its loops end early, and Memory.read returns that error.
 type view struct {
-	g      *graph.Graph
+	g      graph.Reserving
 	scope  string
 	writer Writer
 	marks  bool // see Memory.Marks
@@ -38,10 +38,12 @@ type view struct {
 const tick = time.Millisecond
 
 func newView(g *graph.Graph, scope string, pace func(int64) error) *view {
-	return &view{
-		g: g, scope: scope, members: map[string][]graph.NodeID{}, pacer: pacer{pace: pace}, now: time.Now().UTC().Truncate(tick),
+	v := &view{
+		scope: scope, members: map[string][]graph.NodeID{}, pacer: pacer{pace: pace}, now: time.Now().UTC().Truncate(tick),
 		entities: map[graph.NodeID]*entity{}, entries: map[*entity]map[string]graph.NodeID{},
 	}
+	v.g = graph.Reserving{Graph: g, Reserve: v.holdDecoded}
+	return v
 }
 
 // is reports whether a node has a label. An entity must also be in the view's scope; other nodes are reached only through entities.
@@ -63,7 +65,15 @@ func (v *view) property(id graph.NodeID, name string) value.Value {
 	return x
 }
 
-func (v *view) text(id graph.NodeID, name string) string { return TextOf(v.property(id, name)) }
+// text returns a property as a text. That of a list is new memory.
+func (v *view) text(id graph.NodeID, name string) string {
+	x := v.property(id, name)
+	text := TextOf(x)
+	if x.Kind() == value.KindList {
+		v.hold(int64(len(text)))
+	}
+	return text
+}
 
 // nodes returns the memory's nodes with a label, by id.
 func (v *view) nodes(label string) iter.Seq[graph.NodeID] {
@@ -117,7 +127,7 @@ var ownProperties = []string{"name", "entityType", "aliases", "observations", "e
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {
 	p := Properties{}
-	if !e.fresh && v.mayDecode(graph.NodeEntity, uint64(e.id)) {
+	if !e.fresh {
 		v.g.VisitNodeProperties(e.id, func(key graph.PropertyKey, x value.Value) bool {
 			if name := v.g.PropertyKeyName(key); !slices.Contains(ownProperties, name) {
 				p[name] = x
@@ -226,9 +236,6 @@ func (v *view) relation(id graph.RelationshipID) *fact {
 		return nil
 	}
 	f := &fact{form: asRelationship, id: uint64(id), subject: v.entity(r.Start), object: v.entity(r.End), text: v.g.TypeName(r.Type)}
-	if !v.mayDecode(graph.RelationshipEntity, uint64(id)) {
-		return f
-	}
 	fields := value.Null
 	v.g.VisitRelationshipProperties(id, func(key graph.PropertyKey, x value.Value) bool {
 		if name := v.g.PropertyKeyName(key); name == propertyFields {

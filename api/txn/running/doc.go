@@ -104,7 +104,7 @@
 //   - An event is charged twice by its write before it is appended. A reader is charged for the event's records, and then
 //     for each property or key before it decodes that.
 //   - An entity of more than 8 KiB is charged the size of its decoded properties (graph.DecodedBytes) before a row, an
-//     export or properties() decodes them.
+//     export or properties() decodes them. The memory's tools and the notes on empty results read through graph.Reserving, which asks for that.
 //   - All rows, of reads and of writes, are encoded by one answer.Encoder, whose checkpoints follow the items and records that it
 //     reads. An encoded row of more than 64 KiB is charged twice the size of its buffer, which grows by doubling, until the query
 //     ends. This counts for the node's memory, and not for the query's limit.

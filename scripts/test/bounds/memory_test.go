@@ -233,3 +233,29 @@ func TestMemory_ErasesAnEntityWithAllRelationshipsOfThePlan(t *testing.T) {
 		}
 	}
 }
+
+// Cypher can put a long list into any property that the memory reads.
+func TestMemory_DecodesNothingThatIsRefused(t *testing.T) {
+	const allowed = 4 << 20
+	for _, property := range []string{"name", "entityType", "aliases", "observations", "other"} {
+		r := newEmptyRigOf(t, longScale)
+		r.run(strings.ReplaceAll(memoryFills["relations"], "#", "1"))
+		r.run("MATCH (e:ScopedEntity {name: 'n2'}) SET e." + property + " = [i IN range(1, 700000) | 1]")
+		for name, call := range memoryCalls(1) {
+			pace := func(charged int64) error {
+				if charged > allowed {
+					return apierror.New(apierror.QueryLimitExceeded, "refused by the test")
+				}
+				return nil
+			}
+			allocated := func() uint64 {
+				before := read("/gc/heap/allocs:bytes")[0].Value.Uint64()
+				_ = call(t.Context(), memory.Memory{Database: probe{r, func() func(int64) error { return pace }}, Scope: "u", Marks: true, Size: func(any) int { return 100 }})
+				return read("/gc/heap/allocs:bytes")[0].Value.Uint64() - before
+			}
+			if allocated() > 3*allowed && allocated() > 3*allowed { // the node's own flushes share the heap
+				t.Errorf("%s has decoded the list in %s", name, property)
+			}
+		}
+	}
+}

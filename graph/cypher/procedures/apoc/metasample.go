@@ -142,7 +142,8 @@ func (s *sample) addProperties(p *profile, entity value.Value, node graph.NodeID
 			}
 			p.seen[key], p.properties = true, append(p.properties, sampledProperty{g.PropertyKeyName(key), v.Kind(), node})
 		}
-		return true
+		err = s.context.Worked(v)
+		return err == nil
 	}
 	if entity.Kind() == value.KindNode {
 		g.VisitNodeProperties(node, visit)
