@@ -89,11 +89,12 @@ func (m *mutation) resolveProperties(t *stringTable, o *op) ([]property, error) 
 
 func (m *mutation) applySchema(t *stringTable, o *op) error {
 	name := t.strings[o.names[0]]
-	m.suspects.complete = false
 	switch o.code {
 	case opDropIndex:
+		m.suspects.complete = false
 		return m.schemaChange().dropIndex(name, o.bytes)
 	case opDropConstraint:
+		m.suspects.complete = false
 		return m.schemaChange().dropConstraint(name, o.bytes)
 	}
 	d := o.index(t.strings).detached()

@@ -1,7 +1,10 @@
 package graph
 
 import (
+	"cmp"
 	"fmt"
+	"iter"
+	"math"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/value"
@@ -158,19 +161,50 @@ func NoteExpiry(d *Draft) error {
 	if now.Rules == 0 && now.DueMs == 0 {
 		return nil
 	}
-	earliest := int64(0)
-	for rule := range eachRule(d.View()) {
-		if !rule.Built() {
+	for x := range d.m.g.schema.unbuilt {
+		if x.definition.isRule() {
 			return ErrBuilding
 		}
-		if due := rule.rememberedDueMs(d); due != 0 && (earliest == 0 || due < earliest) {
-			earliest = due
-		}
+	}
+	earliest := earliestOfDraft(d)
+	if earliest == never {
+		earliest = 0
 	}
 	if earliest == now.DueMs {
 		return nil
 	}
 	return setExpiry(d, now.pauseNumber(), earliest)
+}
+
+// never is the due time of rules that cover nothing, which Expiry.DueMs has as 0.
+const never = math.MaxInt64
+
+// earliestOfDraft returns the earliest due time of a draft's rules. The rules that it shares with its base are due no earlier than the
+// base was. So they are read only if the base's earliest entity may have been among the others, and has gone. A write without
+// changes reads all rules, so the leader's look for due data would correct a wrong time.
+func earliestOfDraft(d *Draft) int64 {
+	g, base := d.View().Untracked(), d.origin.Untracked()
+	if was := cmp.Or(base.meta.Expiry.DueMs, never); d.count > 0 && g.schema.tail != nil && base.schema.tail != nil && !d.copied {
+		if changed := earliestOf(d, rulesBeyond(g, base)); changed <= was {
+			return changed
+		}
+		if earliestOf(d, rulesBeyond(base, g)) > was {
+			return was
+		}
+	}
+	return earliestOf(d, eachRule(g))
+}
+
+// earliestOf returns the earliest due time of some rules of a draft or its base. A rule that is not built may be due at any time.
+func earliestOf(d *Draft, rules iter.Seq[ExpiryRule]) (earliest int64) {
+	earliest = never
+	for rule := range rules {
+		if !rule.Built() {
+			return 0
+		}
+		earliest = min(earliest, cmp.Or(rule.rememberedDueMs(d), never))
+	}
+	return earliest
 }
 
 func setExpiry(d *Draft, pauseNumber uint64, dueMs int64) error {

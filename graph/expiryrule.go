@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 	"sync/atomic"
+	"unsafe"
 
 	"github.com/hivellm/nexus/graph/value"
 )
@@ -27,6 +28,20 @@ func eachRule(g *Graph) iter.Seq[ExpiryRule] {
 			if !yield(ExpiryRule{g, g.schema.at(i)}) {
 				return
 			}
+		}
+	}
+}
+
+// rulesBeyond returns at least the rules of a version that another one does not share. Both have a tail of indexes.
+func rulesBeyond(g, other *Graph) iter.Seq[ExpiryRule] {
+	return func(yield func(ExpiryRule) bool) {
+		each := func(indexes []*Index) bool {
+			return !slices.ContainsFunc(indexes, func(x *Index) bool { return x != nil && x.definition.isRule() && !yield(ExpiryRule{g, x}) })
+		}
+		if each(g.schema.head) {
+			rootOf(&g.schema.tail.indexes.pages.radix).eachUnshared(&other.schema.tail.indexes.pages.radix, func(page unsafe.Pointer) bool {
+				return each((*tablePage[*Index])(page).items[:])
+			})
 		}
 	}
 }
@@ -126,7 +141,7 @@ func newNextDue(d *IndexDefinition) *atomic.Int64 {
 	return new(atomic.Int64)
 }
 
-// rememberedDueMs is NextDueMs for a built rule of a draft. Every write asks every rule, so only those that it has changed are read.
+// rememberedDueMs is NextDueMs for a built rule of a draft or its base. It reads only the indexes that have changed since it was asked.
 func (r ExpiryRule) rememberedDueMs(d *Draft) int64 {
 	x := r.index
 	if x.nextDue == nil || x.token == d.m.g.token { // the draft may still change it in place
