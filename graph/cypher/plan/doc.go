@@ -35,8 +35,8 @@
 //
 //   - The rule "columns" gives [ReadColumns] to a query or subquery that begins by scanning a label of at least 64 nodes,
 //     filters and aggregates: MATCH (p:Person) WHERE p.age > 30 RETURN p.city, avg(p.age). It also gives [SkipWorse] to a
-//     scan of at least 4,096 nodes before a TopK. That scan leaves out the nodes whose number in the first sort key is
-//     worse than the last row that is kept.
+//     scan of at least 4,096 nodes before a TopK. That scan begins with the best numbers in the first sort key, and leaves out
+//     the nodes whose number is worse than the last row that is kept.
 //   - The rule "path-count" gives [CountPaths] to one that begins by counting a chain of one to three hops with only
 //     labels, types and directions: MATCH (:Person)-[:KNOWS]->()-[:KNOWS]->(c) RETURN count(c). The run uses rows instead
 //     if it would visit more than 16 nodes for each candidate of the pattern's rarest part.
