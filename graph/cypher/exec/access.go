@@ -23,10 +23,19 @@ func (c *compiler) property(x *ast.Property) eval {
 			return of(r, v)
 		}
 	}
-	key := c.key(x.Key.Text)
+	key, place := c.key(x.Key.Text), -1
+	if c.readsRecurring {
+		place = c.cachePlace()
+	}
 	return func(r *run) (value.Value, error) {
-		v := r.row[slot]
-		if id := r.keys[key]; id >= 0 && v.Kind() == value.KindNode && r.draft == nil {
+		v, id := r.row[slot], r.keys[key]
+		switch {
+		case id < 0 || r.draft != nil:
+		case v.Kind() == value.KindRelationship && !r.program.deletes:
+			return r.graph().RelationshipProperty(v.RelationshipID(), graph.PropertyKey(id)), nil
+		case v.Kind() == value.KindNode && place >= 0:
+			return r.caching().recurringProperty(place, v.NodeID(), graph.PropertyKey(id)), nil
+		case v.Kind() == value.KindNode:
 			return r.nodes.Property(v.NodeID(), graph.PropertyKey(id)), nil
 		}
 		return of(r, v)

@@ -50,6 +50,8 @@ func (c *compiler) aggregate(o *plan.Aggregate) stage {
 	for _, key := range o.Keys {
 		g.keySlots = append(g.keySlots, key.Out.Slot)
 	}
+	defer func(outer bool) { c.readsRecurring = outer }(c.readsRecurring)
+	c.readsRecurring = c.plan.Rules&plan.RuleColumns != 0
 	for _, a := range o.Aggregates {
 		g.calls = append(g.calls, call{a.Function, a.Distinct, a.Function.Fixed && !a.Distinct, c.exprs(a.Args), a.Slot, a.Call})
 	}

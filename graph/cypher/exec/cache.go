@@ -18,11 +18,12 @@ type cache struct {
 	// off is true if it must not be filled: it has no memory, or could not be built.
 	off bool
 
-	counts countTable
-	branch *branchTables
-	hashed hashIndex
-	nodes  []graph.NodeID
-	later  *laterNodes
+	counts  countTable
+	branch  *branchTables
+	hashed  hashIndex
+	nodes   []graph.NodeID
+	later   *laterNodes
+	numbers *recurringNumbers
 	// anchors has the most recently used one last.
 	anchors []*anchor
 	// hasNull is true if list has a null.

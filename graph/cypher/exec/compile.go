@@ -12,10 +12,12 @@ import (
 
 // compiler compiles a plan to a program.
 type compiler struct {
-	query   *bind.Query
-	plan    *plan.Plan
-	program *program
-	work    bind.Checkpoints
+	// readsRecurring is true within the arguments of an aggregate (recurring.go).
+	readsRecurring bool
+	query          *bind.Query
+	plan           *plan.Plan
+	program        *program
+	work           bind.Checkpoints
 	// computations counts the expressions so far that are more than a value.
 	computations int
 	// names maps names to their indexes in the program's tables.

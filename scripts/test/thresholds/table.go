@@ -93,5 +93,7 @@ var Table = []Threshold{
 	{"graph/cypher/plan/degrees.go", "minMeasuredDegree", 2, "a plan follows measured degrees"},
 	{"graph/cypher/plan/hashjoin.go", "minHashed", 2, "a join uses a hash table"},
 	{"graph/cypher/plan/joinorder.go", "maxSearched", 5, "the join order is greedy"},
+	{"graph/cypher/exec/recurring.go", "readsBeforeTable", 2, "an aggregate keeps the numbers of nodes"},
+	{"graph/cypher/exec/recurring.go", "recurringPlaces", 4, "nodes share a place for their numbers"},
 	{"graph/cypher/plan/topscan.go", "minSkipped", 2, "a scan with a limit skips by columns"},
 }

@@ -169,6 +169,7 @@ var table = []row{
 	{"branch-takes-known-relationship", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
 	// A scan before n.x = 1 skips the nodes with 1.0.
 	{"only-the-first-band", "planner", "./graph/cypher/exec", "TestSkipWorse_KeepsTheFirstRows"},
+	{"number-of-another-node", "planner", "./graph/cypher/exec", "TestRecurringNumbers_GiveTheSameSums"},
 	{"screen-drops-equal-float", "planner", "./graph/cypher/exec", "TestLookAhead_KeepsWhatTheConditionsAccept"},
 	// Two counted branches may begin with the same relationship.
 	{"pair-shares-a-relationship", "planner", "./graph/cypher/internal/differential", "TestCounts_ChangeNoAnswer"},
