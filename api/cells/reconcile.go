@@ -214,7 +214,9 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 		}
 	case vacate:
 		step.Kind, step.Epoch = tenancy.StepDiverge, c.Epoch
-		err = m.newStep(ctx, id, step)
+		if err = m.newStep(ctx, id, step); err == nil { // a restored directory may lack the stay that another cell has remembered
+			err = m.markIfLost(ctx, p)
+		}
 	case purge:
 		_, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move})
 	case diverge:

@@ -282,6 +282,8 @@ func (r *Router) await(ctx context.Context, at tenancy.Location, request *Reques
 		switch {
 		case decided:
 			return pass, nil
+		case r.cells().LostAt(at.Tenant) >= max(1, at.Epoch): // the cell has just learned of the stay that it lacks
+			return r.enterTenant(ctx, r.Machine.Registry(), at, request)
 		case hold == nil:
 			_ = r.Machine.WaitApplied(ctx, applied+1) // the loop looks at ctx
 		default:
