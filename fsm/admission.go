@@ -18,6 +18,7 @@ import (
 // Invariants:
 //
 //   - A key, a name or a HiveHub user that a tenant has, also a lost one, goes to no other.
+//   - A draining cell gets no new tenant, so one that has reported itself empty since its drain began can be removed.
 //   - A file adds keys, revocations and a suspension. It lifts nothing.
 //   - Repeating an admission has no second effect, and has the same result while the tenant stays where it was admitted.
 
@@ -79,6 +80,9 @@ func (r *roster) checkVacant(a *command.Admission) error {
 	if s.State == StatePlaced && (s.Cell != a.Cell || s.Cell == r.cells.Self && r.hasData(id)) {
 		return refuseImport("tenant %s exists: --replace gives it the file's data, and --name makes a copy", id)
 	}
+	if cell, known := r.cells.Cell(a.Cell); known && cell.State == tenancy.CellDraining && s.State != StatePlaced { // a lost tenant returns to its cell
+		return refuseImport("cell %s is draining, and takes no tenant: repeat the command, which then chooses another cell", cell.Name)
+	}
 	return nil
 }
 
@@ -136,6 +140,11 @@ func (r *roster) amend(a command.Admission, nowMs int64) (*command.Admission, er
 	if holder := r.nameHolder(a.Account.Name); !holder.IsZero() && holder != id {
 		return nil, refuseImport("tenant %s has the name %q: --name chooses another", holder, a.Account.Name)
 	}
+	if a.GuardsFormerNames {
+		if refused := r.lastUse(a.Account.Name).Refusal(id, a.Account.Name); refused != nil {
+			return nil, refused
+		}
+	}
 	return &a, nil
 }
 
@@ -189,7 +198,7 @@ func (b *importBatch) decide(r *roster, c *command.AdmitTenant) (a *command.Admi
 	case repeated && (s.State != StatePlaced || s.Epoch != last.epoch):
 		return nil, true, refuseImport("tenant %s was deleted or imported again since this import was admitted", id)
 	case repeated:
-		wanted.Epoch, wanted.KeepsName = last.epoch, true
+		wanted.Epoch, wanted.KeepsName, wanted.GuardsFormerNames = last.epoch, true, false
 	case c.Cell != 0 && !b.directory.cellExists(c.Cell):
 		return nil, false, refuseImport("the cell of the import was removed")
 	default:

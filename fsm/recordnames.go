@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/fsm/fields"
 	"github.com/hivellm/nexus/graph/store"
@@ -79,27 +80,41 @@ type NameUse struct {
 	Forgotten bool
 }
 
+// Refusal says why a tenant may not take a name that nobody has now, if tokens name their tenants; nil if it may.
+func (u NameUse) Refusal(id tenancy.ID, name string) error {
+	switch {
+	case u.Forgotten:
+		return apierror.New(apierror.AlreadyExists, "A tenant has taken the name %q after the moment of a restore, so its OAuth tokens would reach the next tenant with that name. "+
+			"If that is the same customer, or they have all ended, use --reuse-name", name)
+	case u.Tenant.IsZero() || u.Tenant == id:
+		return nil
+	}
+	return apierror.New(apierror.AlreadyExists, "Tenant %s has had the name %q, so its OAuth tokens would reach the next tenant with that name. If they have all ended, use --reuse-name", u.Tenant, name)
+}
+
 // LastUse returns the last use of a name. A tenant that is only placed has not used it yet.
 func (d Directory) LastUse(name string) (NameUse, error) {
-	return consult(d, func(r *roster) (last NameUse) {
-		holder, claims := r.nameHolder(name), r.claimsOn(name)
-		if slices.ContainsFunc(claims, func(c claim) bool { return c.record.Tenant == holder }) {
-			return NameUse{Tenant: holder, Present: true}
-		}
-		_, forgotten, err := r.sys.Read(store.Directory, laterNameSuffix(name))
-		r.note(err)
-		if last.Forgotten = forgotten; len(claims) > 0 {
-			last.Tenant = claims[0].record.Tenant
-			return last
-		}
-		r.tenants.Scan(func(_ uint64, t *tenant) bool { // a deletion before feature level 24 has stored no record
-			if t.account.Name == name && t.dropped() && t.phase().Owns() && tenancy.IdentityOf(t.account) != "" {
-				last.Tenant = t.account.ID
-			}
-			return true
-		})
+	return consult(d, func(r *roster) NameUse { return r.lastUse(name) })
+}
+
+func (r *roster) lastUse(name string) (last NameUse) {
+	holder, claims := r.nameHolder(name), r.claimsOn(name)
+	if slices.ContainsFunc(claims, func(c claim) bool { return c.record.Tenant == holder }) {
+		return NameUse{Tenant: holder, Present: true}
+	}
+	_, forgotten, err := r.sys.Read(store.Directory, laterNameSuffix(name))
+	r.note(err)
+	if last.Forgotten = forgotten; len(claims) > 0 {
+		last.Tenant = claims[0].record.Tenant
 		return last
+	}
+	r.tenants.Scan(func(_ uint64, t *tenant) bool { // a deletion before feature level 24 has stored no record
+		if t.account.Name == name && t.dropped() && t.phase().Owns() && tenancy.IdentityOf(t.account) != "" {
+			last.Tenant = t.account.ID
+		}
+		return true
 	})
+	return last
 }
 
 // indexName follows a change of a tenant's fact about a name.

@@ -224,11 +224,17 @@ func (r *rig) admitElsewhere(a command.Admission) {
 	r.must(r.next(&command.AdmitTenant{Admission: a}))
 }
 
+func (r *rig) becomeHomeOfAnOpenCell() {
+	c := r.becomeCell(tenancy.HomeCell)
+	c.Cells[1].State = tenancy.CellOpen
+	r.must(c)
+}
+
 func TestFork_KnowsALaterImport(t *testing.T) {
 	r := newRig(t)
 	key := tenantKey(numberedKey(1), r.tenant("holder"))
 	r.must(r.next(&command.CreateKey{Record: key}))
-	r.must(r.becomeCell(tenancy.HomeCell))
+	r.becomeHomeOfAnOpenCell()
 	account := tenancy.Account{ID: tenancy.IDFromNumber(100), Name: "late", Identity: tenancy.NewIdentity("foreign"), Status: tenancy.StatusActive, Plan: tenancy.PlanUnlimited, Limits: noLimits()}
 	ended := tenantKey(numberedKey(2), account.ID).Revoked(1)
 	later := r.future(t)
@@ -454,7 +460,7 @@ func TestFork_KnowsTheKeysThatHaveLeftAnOlderCluster(t *testing.T) {
 func TestFork_KeepsTheLastStatusOfALaterImport(t *testing.T) {
 	for _, resumed := range []bool{false, true} {
 		r := newRig(t)
-		r.must(r.becomeCell(tenancy.HomeCell))
+		r.becomeHomeOfAnOpenCell()
 		account := tenancy.Account{ID: tenancy.IDFromNumber(100), Name: "late", Identity: tenancy.NewIdentity("foreign"), Status: tenancy.StatusActive, Plan: tenancy.PlanUnlimited, Limits: noLimits()}
 		hold := tenancy.NewHold(tenancy.FactSuspension, "abroad", 1)
 		later := r.future(t)

@@ -103,9 +103,14 @@ func errLowLevel(who string) error {
 // ErrNameInUse refuses a name that a tenant still has. That tenant may give it up before anything else checks it.
 var ErrNameInUse = apierror.New(apierror.AlreadyExists, "%s", fsm.ErrTenantExists)
 
+// TokensNameTenants reports whether an OAuth token finds its tenant by a name.
+func (c *Config) TokensNameTenants() bool {
+	return c.Tokens != nil && c.Tokens.Settings().WithDefaults().TenantBy == oauth.ByName
+}
+
 // CheckFormerName refuses a name that another tenant than id has or has had, if tokens name their tenants. Any node answers.
 func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string) error {
-	if p.Tokens == nil || p.Tokens.Settings().WithDefaults().TenantBy != oauth.ByName {
+	if !p.TokensNameTenants() {
 		return nil
 	}
 	var former fsm.NameUse
@@ -118,15 +123,8 @@ func (p *Placer) CheckFormerName(ctx context.Context, id tenancy.ID, name string
 	if err != nil && apierror.CodeOf(err) != apierror.NotFound { // a home of release 0.23.0 remembers no names
 		return p.Explainer.Explain(err)
 	}
-	if former.Forgotten {
-		return apierror.New(apierror.AlreadyExists, "A tenant has taken the name %q after the moment of a restore, so its OAuth tokens would reach the next tenant with that name. "+
-			"If that is the same customer, or they have all ended, use --reuse-name", name)
-	}
-	if former.Tenant.IsZero() || former.Tenant == id {
-		return nil
-	}
-	if former.Present {
+	if former.Present && former.Tenant != id {
 		return ErrNameInUse
 	}
-	return apierror.New(apierror.AlreadyExists, "Tenant %s has had the name %q, so its OAuth tokens would reach the next tenant with that name. If they have all ended, use --reuse-name", former.Tenant, name)
+	return former.Refusal(id, name)
 }

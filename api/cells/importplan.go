@@ -262,7 +262,7 @@ func (i *Importer) chooseCell(q *importQuestion, from tenancy.CellID, a *command
 	}
 	special := known && q.Label == "" && (former.Dedicated || len(former.Labels) > 0)
 	for _, s := range i.home.statuses() {
-		if s.Silent() || q.Label != "" && !s.Has(q.Label) || special && former.State == tenancy.CellOpen && s.ID != former.ID {
+		if s.Silent() || s.State != tenancy.CellOpen || q.Label != "" && !s.Has(q.Label) || special && former.State == tenancy.CellOpen && s.ID != former.ID {
 			continue
 		}
 		if slices.ContainsFunc(s.Report.Imports, func(open OpenImport) bool { return open.continues(&q.Source, a, original.Tenant) }) {

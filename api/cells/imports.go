@@ -25,13 +25,12 @@ type Importer struct {
 	links  *links
 	home   *home
 	member *member
-	placer *Placer
 	// concluding is held from a seal until its decision, so that only one call about an import is under way.
 	concluding gate
 }
 
 func newImporter(c *Config, l *links, h *home, p *Placer) *Importer {
-	i := &Importer{Config: c, links: l, home: h, member: p.member, placer: p, concluding: newGate()}
+	i := &Importer{Config: c, links: l, home: h, member: p.member, concluding: newGate()}
 	planImport.serve(l, i.plan)
 	admit.serve(l, i.serveAdmit)
 	askPresence.serve(l, p.member.servePresence)
@@ -148,7 +147,7 @@ func (i *Importer) FindTarget(ctx context.Context, source Source) (tenancy.ID, e
 
 // Check returns an error if the home would refuse an admission in this cell. With id zero it returns the id that the import is to have,
 // as far as that is known; Begin grants one otherwise.
-func (i *Importer) Check(ctx context.Context, source Source, a command.Admission, id tenancy.ID, reuseName bool) (Grant, error) {
+func (i *Importer) Check(ctx context.Context, source Source, a command.Admission, id tenancy.ID) (Grant, error) {
 	label := labelOf(&source, &a)
 	if !source.SameTenant {
 		for _, open := range i.openImports() {
@@ -161,11 +160,7 @@ func (i *Importer) Check(ctx context.Context, source Source, a command.Admission
 		}
 	}
 	fixed := i.cells().Member() || !id.IsZero() // in a service, Locate has asked whether the original is served
-	grant, err := i.ask(ctx, importQuestion{Source: source, Fixed: fixed, CopyID: id}, &a)
-	if err == nil && !reuseName {
-		err = i.placer.CheckFormerName(ctx, grant.Tenant, grant.Name)
-	}
-	return grant, err
+	return i.ask(ctx, importQuestion{Source: source, Fixed: fixed, CopyID: id}, &a)
 }
 
 // Begin returns the prepared set of an import that Check has allowed.

@@ -113,6 +113,11 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	report.ActiveUsers, report.Disagreement = m.activeUsers(), *cmp.Or(m.unreconciled.Load(), m.unshared.Load(), m.planFault.Load(), new(""))
 	m.reportMoves(&report)
 	report.Imports = m.openImports()
+	for _, open := range registry.Imports() {
+		if open.Sealed { // the home may have admitted it
+			report.Moving++
+		}
+	}
 	var err error
 	if report.Stranded, report.StrandedCount, err = m.Machine.Directory().Stranded(namedTenants); err != nil {
 		return news{}, err

@@ -105,7 +105,9 @@ type Admission struct {
 	Version uint64
 	// KeepsName prefers the present name of a lost tenant to the account's.
 	KeepsName bool
-	Keys      []tenancy.KeyRecord
+	// GuardsFormerNames refuses a name that another tenant has had, since that tenant's OAuth tokens would reach this one.
+	GuardsFormerNames bool
+	Keys              []tenancy.KeyRecord
 	// EndsKeys revokes the tenant's other keys. Ended has further revoked keys of the file, and in a result also those others.
 	EndsKeys bool
 	Ended    []tenancy.Route
@@ -123,6 +125,7 @@ func admission(f *fields.Codec, a *Admission) {
 	f.Uint(&a.Epoch)
 	f.Uint(&a.Version)
 	f.Bool(&a.KeepsName)
+	f.Bool(&a.GuardsFormerNames)
 	fields.List(f, &a.Keys, MaxImportedKeys, keyRecord)
 	f.Bool(&a.EndsKeys)
 	Routes(f, &a.Ended)

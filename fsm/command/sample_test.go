@@ -75,7 +75,7 @@ func samples() []struct {
 	}
 	record := tenancy.Record{Tenant: account.ID, Identity: tenancy.NewIdentity("a"), Complete: true, Facts: facts, Keys: routes[:1]}
 	admit := AdmitTenant{Header: h, Set: 3, Verified: []graph.VersionID{{Term: 3, Sequence: 4}}, Admission: Admission{
-		Nonce: tenancy.Route{1}, Account: account, Issued: account.ID, Cell: 2, Epoch: 5, Version: 2, KeepsName: true, Keys: []tenancy.KeyRecord{tenantKey("k", account.ID)}, EndsKeys: true, Ended: routes[:1],
+		Nonce: tenancy.Route{1}, Account: account, Issued: account.ID, Cell: 2, Epoch: 5, Version: 2, KeepsName: true, GuardsFormerNames: true, Keys: []tenancy.KeyRecord{tenantKey("k", account.ID)}, EndsKeys: true, Ended: routes[:1],
 		Facts: facts, HubStatus: tenancy.StatusActive,
 	}}
 	admit.Account.Identity = tenancy.NewIdentity("a")

@@ -150,6 +150,7 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 			"create a tenant, and give it the data with --into and --from-other-tenant", command.MaxImportedKeys, len(r.Keys))
 	}
 	admission := &command.Admission{Nonce: r.Nonce, Account: *file, KeepsName: r.SameTenant && r.Name == "", EndsKeys: r.NewKeys}
+	admission.GuardsFormerNames = !r.ReuseName && a.config.Importer.TokensNameTenants()
 	admission.Ended = r.Revoked[:min(len(r.Revoked), command.MaxRoutes)]
 	if admission.Facts, err = a.holdsOf(r); err != nil {
 		return nil, err
@@ -226,7 +227,7 @@ func (a *Admin) check(ctx context.Context, r *TenantImport, id tenancy.ID) (ok a
 	if ok.Admission, err = a.admissionOf(r); err != nil {
 		return ok, err
 	}
-	if ok.grant, err = a.config.Importer.Check(ctx, r.Source, *ok.Admission, id, r.ReuseName); err != nil {
+	if ok.grant, err = a.config.Importer.Check(ctx, r.Source, *ok.Admission, id); err != nil {
 		return ok, err
 	}
 	if err := a.checkLimits(r, &ok); err != nil {
