@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/hivellm/nexus/fsm/command"
+	"github.com/hivellm/nexus/graph/store"
 	"github.com/hivellm/nexus/tenancy"
 )
 
@@ -75,6 +76,22 @@ func (m *StateMachine) PartRecord(t tenancy.ID, key *command.IdempotencyKey) (*I
 		m.Recovery().systemFailed(fmt.Errorf("read an idempotency record: %w", err))
 	}
 	return record, true
+}
+
+// IdempotencyKeys returns how many keys of a tenant are remembered. If the store cannot tell, that is MaxKeys.
+func (m *StateMachine) IdempotencyKeys(t tenancy.ID) uint64 {
+	totals := idempotencyTotals{}
+	err := m.Directory().read(func(sys store.System) error {
+		raw, found, err := sys.Read(store.IdempotencyRecords, tenantSuffix(t))
+		if err == nil && found {
+			totals, err = decodeIdempotencyTotals(raw)
+		}
+		return err
+	})
+	if err != nil {
+		return MaxKeys
+	}
+	return totals.Count
 }
 
 // put stores the outcome of a write under its idempotency key.

@@ -294,6 +294,11 @@ func (a *Admin) changeOnLeader(ctx context.Context, p tenancy.Principal, c chang
 	if err := p.Binding().CheckDatabase(c.Name); err != nil {
 		return Outcome{}, 0, err
 	}
+	if _, exists := a.config.Machine.Registry().Database(p.Tenant(), c.Name); !exists || c.Action != command.ActionDrop {
+		if err := a.config.Leader.RecordRoom().ClaimRecord(p.Tenant(), 0); err != nil {
+			return Outcome{}, 0, err
+		}
+	}
 	result, err := a.config.Leader.Command(ctx, func(h command.Header) command.Command {
 		return &command.ChangeDatabase{Header: h, Tenant: p.Tenant(), Name: c.Name, Action: c.Action, Lenient: c.Lenient, Idempotency: c.Idempotency, Expected: c.Expected}
 	})

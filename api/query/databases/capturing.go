@@ -25,6 +25,9 @@ func (a *Admin) createCapturing(ctx context.Context, p tenancy.Principal, c capt
 	if err == nil {
 		err = graph.CaptureChanges(draft, func() (none graph.EventOrigin, maxBytes uint64) { return }) // it has no events
 	}
+	if err == nil && c.Idempotency != nil {
+		err = a.config.Leader.RecordRoom().ClaimRecord(p.Tenant(), 0)
+	}
 	if err != nil {
 		return Outcome{}, 0, err
 	}

@@ -124,6 +124,15 @@ func earlierOf(record *fsm.IdempotencyRecord) earlier {
 }
 
 func (r *Records) proposeOnLeader(ctx context.Context, p tenancy.Principal, s step) (earlier, uint64, error) {
+	room := r.leader.RecordRoom()
+	if _, known := r.machine.IdempotencyRecord(p.Tenant(), s.Key.Key); s.Step == command.StepClaim && !known {
+		if err := room.ClaimRecord(p.Tenant(), command.MaxRefusalBytes); err != nil { // its end may store a refusal, or a small response
+			return earlier{}, 0, err
+		}
+	}
+	if !p.Tenant().IsZero() && !room.KeepsAnswer(p.Tenant(), len(s.Outcome.Response)) {
+		s.Outcome.Response = nil
+	}
 	result, err := r.leader.Command(ctx, func(h command.Header) command.Command {
 		return &command.RecordRequest{
 			Header: h, Tenant: p.Tenant(), Idempotency: s.Key, Attempt: s.Attempt, Step: s.Step, Response: s.Outcome.Response, Refusal: s.Outcome.Refusal,

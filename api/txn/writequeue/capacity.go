@@ -3,7 +3,9 @@ package writequeue
 import (
 	"errors"
 
+	"github.com/hivellm/nexus/api/leader"
 	"github.com/hivellm/nexus/fsm"
+	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/graph"
 )
 
@@ -25,13 +27,11 @@ var errNoRoomForEvents = errors.New("the disks have no room for the events of th
 func (q *writeQueue) checkCapacity(base *graph.Graph, p graph.Part) error {
 	before, on, after := base.Meta(), p.On.Meta(), p.Built.Meta()
 	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
-	if short := q.set.config.Node.CheckDisks(); short != nil {
-		if grows {
-			return short
-		}
-		if err := q.claimForLog(&p.Changes, on, after); err != nil {
-			return err
-		}
+	if short := q.set.config.Node.CheckDisks(); short != nil && grows {
+		return short
+	}
+	if err := q.claimForLog(&p.Changes, on, after); err != nil {
+		return err
 	}
 	if err := q.claimForGrowth(&p.Changes, before, on, after); err != nil {
 		return err
@@ -69,11 +69,11 @@ func loggedBytes(changes *graph.Changes) uint64 {
 // smallChangeBytes is the size up to which the reserve of a disk covers the changes of a write in the log.
 const smallChangeBytes = 4 << 10
 
-// claimForLog claims room for what changes take in the log, beyond what they free and beyond their events. They may be large although the
-// data does not grow, as when a statement deletes what it has created. Those of a delete are smaller than what it frees.
+// claimForLog claims room for what changes take in the log, beyond what they add or free and beyond their events. They may be large although
+// the data hardly grows, as when a statement deletes what it has created. Those of a delete are smaller than what it frees.
 func (q *writeQueue) claimForLog(changes *graph.Changes, from, to graph.Meta) error {
 	logged := loggedBytes(changes)
-	covered := smallChangeBytes + from.Bytes - min(from.Bytes, to.Bytes) + to.Capture.Bytes - min(to.Capture.Bytes, from.Capture.Bytes)
+	covered := smallChangeBytes + max(from.Bytes, to.Bytes) - min(from.Bytes, to.Bytes) + to.Capture.Bytes - min(to.Capture.Bytes, from.Capture.Bytes)
 	if logged <= covered {
 		return nil
 	}
@@ -115,6 +115,23 @@ func (q *writeQueue) claimForRewrites(base graph.Meta, dryRun *fsm.DryRun, layer
 		return nil
 	}
 	return q.set.config.Node.ClaimRewrite(q.place.Tenant, rewritten, later)
+}
+
+// claimForRecord claims room for the rows of a write, which it drops if they do not fit, and for the record of its idempotency key.
+// mustPass is for a delete, and for the last part of a large write.
+func (q *writeQueue) claimForRecord(write *command.GraphWrite, mustPass bool) error {
+	room := leader.RecordRoom{Node: q.set.config.Node, Machine: q.set.config.Machine}
+	if !room.KeepsAnswer(q.place.Tenant, len(write.Rows)) {
+		write.Rows = nil
+	}
+	if write.Idempotency == nil {
+		return nil
+	}
+	err := room.ClaimRecord(q.place.Tenant, len(write.Stats)+len(write.Refusal)+min(len(write.Rows), leader.SmallAnswerBytes))
+	if mustPass {
+		return nil
+	}
+	return err
 }
 
 // maxEventBytes returns the size of events beyond which a job's write to base goes without them.

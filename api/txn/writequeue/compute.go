@@ -327,6 +327,9 @@ func (q *writeQueue) dryRun(m *member, write *command.GraphWrite, base, built *g
 		err = q.claimForRewrites(base.Meta(), dryRun, nil)
 	}
 	if err == nil {
+		err = q.claimForRecord(write, large != nil || built.Meta().Bytes < base.Meta().Bytes)
+	}
+	if err == nil {
 		m.encoded, err = q.set.config.Machine.Encode(write)
 	}
 	if err != nil {
