@@ -111,6 +111,7 @@ func (d *Handler) hide(c caller, answer mcp.Result) {
 	case *mcp.ListToolsResult:
 		a.Tools = slices.DeleteFunc(a.Tools, func(t *mcp.Tool) bool { return hidden(toolItem, t.Name) })
 		a.Tools = listing(c.profile, a.Tools)
+		c.answer.paceEncoding()
 	case *mcp.InitializeResult:
 		a.Instructions = c.profile.introduction()
 	case *mcp.DiscoverResult:

@@ -17,7 +17,7 @@ func (s *Server) openAPI(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.answer(http.StatusOK, json.RawMessage(document))
+	return c.answerRead(json.RawMessage(document))
 }
 
 // referenceOf describes a table of routes.
