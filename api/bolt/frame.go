@@ -95,7 +95,7 @@ func (in *inbox) body(size int) (m message) {
 	}
 	in.client.Keep(-m.reserved)
 	if m.load != nil { // passing the method allocates
-		m.load.Evictable(in.abortWait)
+		m.load.Waits(in.abortWait)
 	}
 	if m.err != nil {
 		m.load.Release()
@@ -110,8 +110,11 @@ func (in *inbox) body(size int) (m message) {
 // abortRead frees the memory of a message that is still arriving. That ends the connection.
 func (in *inbox) abortRead() { _ = in.conn.SetReadDeadline(time.Now()) } // fails only if reading does
 
-// abortWait frees the memory of the messages of a session that waits for a token: the first fails, and those behind it are ignored.
+// abortWait frees the memory of the messages that have arrived: the first fails, and those behind it are ignored.
 func (in *inbox) abortWait() {
+	if load := in.statement.Load(); load != nil {
+		go load.Evict()
+	}
 	if cancel := in.endWait.Load(); cancel != nil {
 		(*cancel)(errEvicted)
 	}
@@ -136,7 +139,7 @@ func (in *inbox) admit(m *message, size int) error {
 		return err
 	case m.load == nil:
 		m.load = in.counter()
-		m.load.Evictable(in.abortRead)
+		m.load.Waits(in.abortRead)
 		return m.load.Grow(messageCopies * int64(total))
 	}
 	return m.load.Grow(messageCopies * int64(size))

@@ -32,6 +32,8 @@ type inbox struct {
 	interrupt func(lost bool)
 	// endWait ends the session's wait for a token; nil outside of one.
 	endWait atomic.Pointer[context.CancelCauseFunc]
+	// statement is the load of the statement that runs; nil if none does.
+	statement atomic.Pointer[running.Load]
 
 	mu      sync.Mutex // guards all below
 	arrived *sync.Cond

@@ -59,6 +59,7 @@ func (s *session) execute(r *result, request statement.Request, bookmarks []stri
 	defer leave()
 	r.load = s.server.config.Service.Load(s.context, s.principal)
 	r.load.SendsTo(s.conn)
+	defer s.in.statement.Store(s.in.statement.Swap(r.load))
 	if err := s.results.add(r); err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func (c *call) receive(read func() error) error {
 	if c.hasSmallBody() {
 		return read()
 	}
-	c.load.Evictable(func() { _ = http.NewResponseController(c.response).SetReadDeadline(time.Now().Add(-time.Second)) }) // as in bound
+	c.load.Waits(func() { _ = http.NewResponseController(c.response).SetReadDeadline(time.Now().Add(-time.Second)) }) // as in bound
 	err := read()
 	if evicted := c.load.Settle(); evicted != nil {
 		return evicted

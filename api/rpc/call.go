@@ -78,7 +78,7 @@ func (c *call) run() {
 		c.respond()
 	}
 	if len(c.out.Bytes) > uncountedBytes {
-		c.load.Evictable(func() { go c.session.close() })
+		c.load.Waits(func() { go c.session.close() })
 	}
 	c.session.write(c.out.Bytes)
 	c.finish()

@@ -85,7 +85,7 @@ func (s *session) readBody(c *call, left int) error {
 		}
 	}
 	if left > uncountedBytes/2 {
-		c.load.Evictable(func() { _ = s.conn.SetReadDeadline(time.Now()) }) // which ends the connection
+		c.load.Waits(func() { _ = s.conn.SetReadDeadline(time.Now()) }) // which ends the connection
 		defer func() { c.err = cmp.Or(c.err, c.load.Settle()) }()
 	}
 	for left > 0 && c.err == nil {

@@ -47,7 +47,7 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 	defer evict()
 	for stillWaiting := time.Tick(noteEvery); ; {
 		r.config.Recent.Waiting(p.Tenant(), time.Now())
-		load.Evictable(evict)
+		load.Waits(evict)
 		woken := false
 		select {
 		case <-stillWaiting:

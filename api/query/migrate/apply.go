@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -282,8 +283,12 @@ func (c *call) warn(summary statement.Summary) {
 // admit waits for the tenant's rate, and charges a write. The first statement has the admission of the call.
 func (c *call) admit(ctx context.Context) error {
 	if c.statements++; c.statements > 1 {
-		within := func() (context.Context, context.CancelFunc) { return context.WithTimeout(ctx, ratePatience) }
-		if err := c.config.Gate.RateInTurn(c.Principal, ledger.TurnAlone, within); err != nil {
+		err := c.config.Gate.RateInTurn(c.Principal, ledger.TurnAlone, func() (context.Context, context.CancelFunc) {
+			ctx, cancel := context.WithTimeout(ctx, ratePatience)
+			c.Load.Waits(cancel)
+			return ctx, cancel
+		})
+		if err = cmp.Or(c.Load.Settle(), err); err != nil {
 			return err
 		}
 	}

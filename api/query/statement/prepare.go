@@ -197,7 +197,7 @@ const importStepQuery = "CREATE ()"
 func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) (context.Context, error) {
 	spec := r.Spec()
 	spec.Text = r.Input.Query
-	spec.Limit = limit
+	spec.Limit, spec.Load = limit, r.Input.Load
 	spec.Shape = r
 	spec.RequestID, spec.TraceID = r.Input.RequestID, r.Input.TraceID
 	spec.Fingerprint = func() string { return pr.activity.Fingerprint(r.Input.Principal.Tenant(), r.Input.Query) }

@@ -28,7 +28,7 @@
 // read at 64 MiB a second. A body or a message of Bolt that consists of tiny chunks is read much more slowly.
 //
 // The memory of all queries follows from memory.budget. When it runs out, queries of the tenants that hold more than an
-// equal share end with OVERLOADED. That memory is what the evaluator estimates at its checkpoints, plus large bodies,
+// equal share end with OVERLOADED, and so do their requests (loadend.go). That memory is what the evaluator estimates at its checkpoints, plus large bodies,
 // parameters, buffered answers and whatever outlives a request (docs/specs/reclaiming.md#what-outlives-a-request). A query
 // whose client reads slowly keeps its version of the graph. What later writes have replaced of that version is estimated
 // once a second, and counts as the query's memory.
@@ -65,7 +65,7 @@
 // A [Load] covers a tenant's work outside a query: enlarging the buffer of a large request, decoding a request, preparing a
 // query that is not cached, reading changes, audit records or a schema, checking migrations, a copy, a large commit, and a
 // batch of expiry. It uses the same memory limit and time slices as a query. It is listed while it has or awaits a slice,
-// and stops when it is killed, its client leaves, its key ends or its tenant is suspended. The events, the dry run and the
+// or waits between two queries. It stops when it is killed, its client leaves, its key ends or its tenant is suspended. The events, the dry run and the
 // encoding of a write run in the slices of its query.
 //
 // Every slice is billed as compute_ms, whatever the outcome, except the slices of expiry. The first build of a new index is billed

@@ -46,7 +46,7 @@ func RequestOf(p tenancy.Principal) Owner {
 
 // Load accounts for all work for a tenant outside of the evaluation of a query: reading and decoding a request, building its response, and
 // jobs such as a read of changes or a batch of expiry. Its memory counts towards the same limit as query memory: when the node is over that
-// limit, tenants above their share get no more. From its first Pace on it is treated as a running query, except that it needs no slot: it
+// limit, tenants above their share get no more, and their requests may be ended. From its first Pace on it is treated as a running query, except that it needs no slot: it
 // takes time slices, is listed while it has or awaits one, can be killed, ends with its API key, and is billed.
 //
 // A Load is not safe for concurrent use. A nil Load is valid and accounts for nothing.
@@ -64,9 +64,11 @@ type Load struct {
 	// delivering is the query whose rows are being sent; nil during AwaitClient.
 	delivering *Query
 	client     Connection // nil unless SendsTo was called
-	// evict is set while the request can give its memory back, and evicted once it was told to. The table guards both.
-	evict   *func() // a pointer, so that a Load is comparable
-	evicted bool
+	// The table guards the next fields (loadend.go).
+	wake    *func() // ends the request's wait; a pointer, so that a Load is comparable
+	ended   error   // why it may begin no further query
+	endedAt time.Time
+	queried bool // it has begun a query, so it may have had an effect
 	// shortReads is counted by ArrivedInChunks.
 	shortReads int
 }
@@ -103,9 +105,7 @@ func (l *Load) Grow(bytes int64) error {
 	}
 	l.wanted += bytes
 	l.held = l.wanted
-	if l.evict != nil {
-		t.idleLoads[l] = struct{}{}
-	}
+	t.holdingLoads[l] = struct{}{}
 	return nil
 }
 
@@ -133,45 +133,6 @@ func (l *Load) shrink(bytes int64) {
 	kept := max(l.wanted, 1) // the table keeps the entry of a tenant that has memory
 	l.table.charge(l.tenant, kept-l.held)
 	l.held = kept
-}
-
-// Evictable marks a request that waits, for its client or for a token, until Settle or Release. When other tenants need its memory,
-// the table calls evict to end that wait. evict runs under the table's lock, so it must not block.
-func (l *Load) Evictable(evict func()) {
-	if l == nil {
-		return
-	}
-	l.table.mu.Lock()
-	defer l.table.mu.Unlock()
-	if l.evict = &evict; l.tenant != nil {
-		l.table.idleLoads[l] = struct{}{}
-	}
-}
-
-// Settle ends Evictable. It returns ErrMemory if the request was evicted.
-func (l *Load) Settle() error {
-	if l == nil {
-		return nil
-	}
-	l.table.mu.Lock()
-	defer l.table.mu.Unlock()
-	l.evict = nil
-	if delete(l.table.idleLoads, l); l.evicted {
-		return ErrMemory
-	}
-	return nil
-}
-
-func (l *Load) evictIfIdle() {
-	l.table.mu.Lock()
-	defer l.table.mu.Unlock()
-	if l.evict == nil {
-		return
-	}
-	l.table.counts.overMemory.Add(1)
-	l.evicted = true
-	(*l.evict)()
-	delete(l.table.idleLoads, l) // if it keeps its memory, others have to go
 }
 
 // Arrived records that bytes of a large request body were received, and sleeps as long as is needed to keep the tenant
@@ -229,6 +190,6 @@ func (l *Load) Release() {
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
 	l.table.charge(l.tenant, -l.held)
-	delete(l.table.idleLoads, l)
-	l.tenant, l.held, l.evict = nil, 0, nil
+	delete(l.table.holdingLoads, l)
+	l.tenant, l.held, l.wake = nil, 0, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -46,32 +45,46 @@ func TestLoad_LargeBodiesComeAtATenantsRate(t *testing.T) {
 	})
 }
 
-func TestLoad_OnlyAWaitingRequestOverItsShareIsEvicted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		table := NewTable(Config{MemoryBytes: 12 << 20})
-		go table.Watch(t.Context(), func() bool { return false }, nil)
-		var evictions atomic.Int32
-		wait := func(tenant uint64, bytes int64) *Load {
-			load := table.Load(t.Context(), Owner{Tenant: tenantOf(t, tenant)})
-			t.Cleanup(load.Release)
-			load.Evictable(func() { evictions.Add(1) })
-			if err := load.Grow(bytes); err != nil {
-				t.Fatal(err)
+func TestLoad_OverItsShareIsEndedWhateverItWaitsFor(t *testing.T) {
+	for _, inQuery := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			table := NewTable(Config{MemoryBytes: 12 << 20})
+			go table.Watch(t.Context(), func() bool { return false }, nil)
+			hold := func(tenant uint64, bytes int64) *Load {
+				load := table.Load(t.Context(), Owner{Tenant: tenantOf(t, tenant)})
+				t.Cleanup(load.Release)
+				if err := load.Grow(bytes); err != nil {
+					t.Fatal(err)
+				}
+				return load
 			}
-			return load
-		}
-		running, waiting, other := wait(1, 7<<20), wait(1, 4<<20), wait(2, 5<<20)
-		if err := running.Settle(); err != nil {
-			t.Fatal(err)
-		}
-		<-time.After(3 * recheckInterval)
-		if err := waiting.Settle(); !errors.Is(err, ErrMemory) {
-			t.Errorf("the waiting request got %v, want ErrMemory", err)
-		}
-		if err := errors.Join(running.Settle(), other.Settle()); err != nil || evictions.Load() != 1 {
-			t.Errorf("%d evictions, and the other requests got %v", evictions.Load(), err)
-		}
-	})
+			large, small, other := hold(1, 7<<20), hold(1, 4<<20), hold(2, 5<<20)
+			spec := Spec{Tenant: tenantOf(t, 1), Load: large}
+			if inQuery {
+				ctx, q, err := table.Begin(t.Context(), spec)
+				if err != nil {
+					t.Fatal(err)
+				}
+				<-ctx.Done()
+				q.End()
+			} else {
+				ctx, wake := context.WithCancel(t.Context())
+				large.Waits(wake)
+				<-ctx.Done()
+			}
+			if _, _, err := table.Begin(t.Context(), spec); err != ErrMemory || large.Settle() != ErrMemory {
+				t.Errorf("the large request's next query got %v, want ErrMemory", err)
+			}
+			if err := large.RunUninterrupted(func() {}); (err == nil) != inQuery {
+				t.Errorf("after a query (%v), its time slice got %v", inQuery, err)
+			}
+			large.Release()
+			<-time.After(3 * recheckInterval)
+			if err := errors.Join(small.Settle(), other.Settle()); err != nil {
+				t.Errorf("the other requests got %v", err)
+			}
+		})
+	}
 }
 
 func TestLoad_EndsWithItsRequest(t *testing.T) {

@@ -68,6 +68,9 @@ func (l *Load) begin() {
 		l.entry = &loadEntry{number: t.last, started: time.Now()}
 		l.entry.context, l.entry.cancel = context.WithCancelCause(l.context)
 		t.loads[l] = struct{}{}
+		if l.ended != nil && !l.queried {
+			t.stopLoad(l.entry, l.ended)
+		}
 	}
 	l.work = &evaluation{scheduler: &t.scheduler, tenant: t.tenantEntry(l.owner.Tenant), free: l.owner.Free, used: &l.entry.used}
 	l.work.tenant.loads++
@@ -175,15 +178,19 @@ func (l *Load) unlist() {
 	l.entry = nil
 }
 
-// listLoads describes the loads that have or await a time slice.
+// listLoads describes the loads that have or await a time slice, and those that wait between two queries.
 func (t *Table) listLoads() (list []Info) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for l := range t.loads {
-		if l.work != nil && l.owner.Job != "" {
+		state := Running
+		if l.work == nil {
+			state = Waiting
+		}
+		if (l.work != nil || l.queried && l.wake != nil) && l.owner.Job != "" {
 			list = append(list, Info{
 				Number: l.entry.number, Tenant: l.owner.Tenant, KeyID: l.owner.KeyID, Job: l.owner.Job, Database: l.owner.Database,
-				Started: l.entry.started, State: Running, MemoryBytes: l.held,
+				Started: l.entry.started, State: state, MemoryBytes: l.held,
 			})
 		}
 	}
@@ -197,6 +204,7 @@ func (t *Table) killLoad(number uint64, cause error) bool {
 	for l := range t.loads {
 		if l.entry.number == number && l.owner.Job != "" {
 			t.stopLoad(l.entry, cause)
+			l.end(cause)
 			return true
 		}
 	}

@@ -35,6 +35,8 @@ type Spec struct {
 	// Forwarded means that another node sent the query.
 	Forwarded bool
 	Limit     TimeLimit
+	// Load is that of the query's request, or nil. The two end together.
+	Load *Load
 }
 
 // State is the current activity of a query.

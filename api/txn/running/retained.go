@@ -87,7 +87,7 @@ func (r *Retained) set(bytes int64) {
 	}
 }
 
-// consumer is a query, a Retained, or the Load of a request that waits.
+// consumer is a query, a Retained, or the Load of a request.
 type consumer struct {
 	tenant *tenant
 	bytes  int64
@@ -102,7 +102,11 @@ func (t *Table) reclaim() {
 	}
 }
 
-// excess returns the largest consumers of tenants over their share, as many as the limit requires.
+// leavingTime is how long a request that was ended may keep its memory, before others have to go in its place.
+const leavingTime = 3 * recheckInterval
+
+// excess returns the largest consumers of tenants over their share, as many as the limit requires, and those that were evicted
+// and are still there.
 func (t *Table) excess() (chosen []consumer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -115,6 +119,9 @@ func (t *Table) excess() (chosen []consumer) {
 	for _, q := range t.queries {
 		if bytes := q.heldBytes(); q.leaving || q.evicted.Load() {
 			over, freed[q.tenant] = over-bytes, freed[q.tenant]+bytes
+			if q.evicted.Load() {
+				chosen = append(chosen, consumer{q.tenant, bytes, q.evict})
+			}
 		} else if bytes > 0 {
 			all = append(all, consumer{q.tenant, bytes, q.evict})
 		}
@@ -122,8 +129,15 @@ func (t *Table) excess() (chosen []consumer) {
 	for r := range t.retained {
 		all = append(all, consumer{t.tenants[r.tenant], r.bytes, r.evict})
 	}
-	for l := range t.idleLoads {
-		all = append(all, consumer{l.tenant, l.held, l.evictIfIdle})
+	for l := range t.holdingLoads {
+		if l.ended == nil {
+			all = append(all, consumer{l.tenant, l.held, l.Evict})
+			continue
+		}
+		chosen = append(chosen, consumer{l.tenant, l.held, l.Evict})
+		if time.Since(l.endedAt) < leavingTime {
+			over, freed[l.tenant] = over-l.held, freed[l.tenant]+l.held
+		}
 	}
 	all = slices.DeleteFunc(all, func(h consumer) bool { return h.tenant.held <= share })
 	slices.SortFunc(all, func(a, b consumer) int { return cmp.Compare(b.bytes, a.bytes) })
@@ -135,12 +149,14 @@ func (t *Table) excess() (chosen []consumer) {
 	return chosen
 }
 
-// evict ends a query at its next checkpoint, and a read also while it waits for its client. A write that is past its last
-// checkpoint goes on: ErrMemory would tell its client to repeat it.
+// evict ends a query at its next checkpoint, and a read also while it waits for its client. A write that is past its last checkpoint has
+// until the next call to learn its outcome, which is unknown after a cancellation.
 func (q *Query) evict() {
-	q.evicted.Store(true)
-	q.table.counts.overMemory.Add(1)
-	if q.version.Load() != nil {
+	again := q.evicted.Swap(true)
+	if !again {
+		q.table.counts.overMemory.Add(1)
+	}
+	if again || q.version.Load() != nil {
 		q.context.cancel(ErrMemory)
 	}
 }

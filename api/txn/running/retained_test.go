@@ -80,9 +80,12 @@ func TestTable_EndsAQueryOverItsShareThatNoLongerGrows(t *testing.T) {
 			if reads {
 				large.PinVersion(freeVersion{})
 			}
-			<-time.After(3 * recheckInterval)
+			<-time.After(recheckInterval + time.Millisecond)
 			if err := large.Pace(0, 1000); !errors.Is(err, ErrMemory) || (ctx.Err() != nil) != reads {
 				t.Errorf("the large query (a read: %v): got %v at a checkpoint, and %v from its context", reads, err, ctx.Err())
+			}
+			if <-time.After(2 * recheckInterval); context.Cause(ctx) != ErrMemory {
+				t.Errorf("the large query (a read: %v) still waits", reads)
 			}
 			if small.evicted.Load() || other.evicted.Load() {
 				t.Error("more queries were ended than the limit requires")

@@ -46,19 +46,19 @@ type Table struct {
 	bill      func(tenancy.ID, time.Duration) // may be nil
 	explain   func(error) error
 
-	mu        sync.Mutex // guards the fields below, except counts
-	queries   []*Query   // each at its position
-	tenants   map[tenancy.ID]*tenant
-	retained  map[*Retained]struct{} // those with bytes
-	idleLoads map[*Load]struct{}     // those with bytes that can be evicted
-	loads     map[*Load]struct{}     // those that have taken processor time
-	eligible  eligible
-	holding   int64  // number of tenants that have memory charged
-	queued    int    // number of queries that wait for a slot
-	blocked   int    // number of queries that released their slots to wait for locks
-	last      uint64 // the most recently assigned number of a query or a load
-	started   uint64 // queries so far
-	held      int64  // bytes charged to all queries
+	mu           sync.Mutex // guards the fields below, except counts
+	queries      []*Query   // each at its position
+	tenants      map[tenancy.ID]*tenant
+	retained     map[*Retained]struct{} // those with bytes
+	holdingLoads map[*Load]struct{}     // those with bytes
+	loads        map[*Load]struct{}     // those that have taken processor time
+	eligible     eligible
+	holding      int64  // number of tenants that have memory charged
+	queued       int    // number of queries that wait for a slot
+	blocked      int    // number of queries that released their slots to wait for locks
+	last         uint64 // the most recently assigned number of a query or a load
+	started      uint64 // queries so far
+	held         int64  // bytes charged to all queries
 
 	counts counts
 }
@@ -95,7 +95,7 @@ func NewTable(c Config) *Table {
 	}
 	return &Table{
 		config: c, scheduler: scheduler{processors: c.Processors},
-		tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{}, idleLoads: map[*Load]struct{}{}, loads: map[*Load]struct{}{},
+		tenants: map[tenancy.ID]*tenant{}, retained: map[*Retained]struct{}{}, holdingLoads: map[*Load]struct{}{}, loads: map[*Load]struct{}{},
 	}
 }
 
@@ -127,7 +127,8 @@ type ticket struct {
 }
 
 // Begin gives a query a slot, immediately or after it has waited in its tenant's queue. The query must run under the
-// returned context, whose cause is the reason for a cancellation. The error is ErrFull or the cause of ctx.
+// returned context, whose cause is the reason for a cancellation. The error is ErrFull, the cause of ctx, or the reason why its
+// request has ended.
 func (t *Table) Begin(ctx context.Context, spec Spec) (context.Context, *Query, error) {
 	q := &Query{spec: spec, started: time.Now(), table: t}
 	q.context.begin(ctx, spec.Limit, q.started)
@@ -154,6 +155,9 @@ func (t *Table) Begin(ctx context.Context, spec Spec) (context.Context, *Query, 
 func (t *Table) enter(q *Query) (*ticket, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if err := q.spec.Load.admitQuery(); err != nil {
+		return nil, err
+	}
 	owner := t.tenantEntry(q.spec.Tenant)
 	q.tenant, q.work = owner, evaluation{scheduler: &t.scheduler, tenant: owner, used: &q.used}
 	free := t.hasFreeSlot() && owner.running < t.config.PerTenant && len(owner.waiting) == 0
@@ -304,6 +308,11 @@ func (t *Table) Kill(number uint64, cause error) bool {
 	at := slices.IndexFunc(all, func(q *Query) bool { return q.number == number })
 	switch {
 	case at >= 0 && all[at].State() != Elsewhere:
+		if l := all[at].spec.Load; l != nil { // the query may be too near its end to notice, and the request would go on with the next one
+			t.mu.Lock()
+			l.end(cause)
+			t.mu.Unlock()
+		}
 		all[at].context.cancel(cause)
 	case !t.killLoad(number, cause):
 		return false
