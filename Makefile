@@ -171,7 +171,7 @@ bench: ## Nexus beside its peers on this machine; docs/BENCHMARKS.md tells more
 	$(GO) run ./scripts/bench peers,searches,growth $(FLAGS)
 
 .PHONY: figures
-figures: ## runs every suite of benchmarks, and rewrites the tables of the README and docs/BENCHMARKS.md; ONLY=peers,… FLAGS='-falkordb DIR -kuzu DIR'
+figures: ## runs every suite of benchmarks, and rewrites the tables of the README and docs/BENCHMARKS.md; ONLY=peers,… FLAGS='-falkordb DIR -kuzu DIR -ladybug DIR'
 	$(GO) run ./scripts/bench figures -only '$(ONLY)' $(FLAGS)
 
 cost: ## what safety costs: admission, cluster mode, quotas, audit and tenants, with and without, side by side

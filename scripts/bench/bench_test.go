@@ -68,6 +68,7 @@ func TestRun_RefusesBeforeItMeasures(t *testing.T) {
 		"peers,growth -only=point":                "a single suite",
 		"figures -etcd= -postgres= -falkordb=":    "etcd is missing",
 		"figures -only=shapes -kuzu=. -falkordb=": "Kuzu is missing",
+		"figures -only=shapes -ladybug=.":         "LadybugDB is missing",
 		"figures -only=hub -binary=old":           "leave out",
 	} {
 		words := strings.Fields(line)

@@ -72,7 +72,7 @@ func checkInputs(o options, chosen []suite) error {
 		}
 	}
 	if anyTakes(chosen, "kuzu") && directoryOf("node") == "" {
-		errs = append(errs, errors.New("node is missing: install Node.js, which runs Kuzu"))
+		errs = append(errs, errors.New("node is missing: install Node.js, which runs Kuzu and LadybugDB"))
 	}
 	if slices.ContainsFunc(chosen, func(s suite) bool { return s.name == "neo4j" }) && (directoryOf("java") == "" || directoryOf("mvn") == "") {
 		errs = append(errs, errors.New("java or mvn is missing: install Java 25 and Maven, which fetches Neo4j"))

@@ -42,7 +42,7 @@ var suites = []suite{
 	{name: "peers", measure: measurePeers, runs: 3, flags: contestFlags + "people alone falkordb postgres etcd",
 		anchor: "compared-with-other-databases"},
 	{name: "neo4j", measure: measureNeo4j, runs: 3, flags: "runs only binary", anchor: "compared-with-neo4j", isLong: true},
-	{name: "shapes", measure: measureShapes, flags: "only binary scale limit falkordb kuzu", anchor: "query-shapes", isLong: true},
+	{name: "shapes", measure: measureShapes, flags: "only binary scale limit falkordb kuzu ladybug", anchor: "query-shapes", isLong: true},
 	{name: "searches", measure: measureSearches, runs: 5, flags: contestFlags + "documents dimensions candidates alone falkordb",
 		anchor: "searches-compared-with-falkordb"},
 	{name: "tenants", measure: adminTenants.measure, runs: 7, flags: "for runs binary tenants", anchor: "many-small-tenants"},
@@ -133,7 +133,7 @@ func (s suite) run(ctx context.Context, o options, r *report.Report) error {
 }
 
 func measureShapes(ctx context.Context, o options, r *report.Report) error {
-	return shapes.Run(ctx, shapes.Options{Kuzu: o.kuzu, FalkorDB: o.falkordb, Binary: o.binary, Only: o.only, Scale: o.scale, Limit: o.limit}, r)
+	return shapes.Run(ctx, shapes.Options{Kuzu: o.kuzu, Ladybug: o.ladybug, FalkorDB: o.falkordb, Binary: o.binary, Only: o.only, Scale: o.scale, Limit: o.limit}, r)
 }
 
 func measureLoading(ctx context.Context, o options, r *report.Report) error {

@@ -16,13 +16,14 @@ import (
 
 // options are the flags. A number that is 0 was not given, and a suite or workload has its default.
 type options struct {
-	span, limit                    time.Duration
-	runs, candidates, tenants      int
-	size                           bench.Size
-	scale                          float64
-	only, profile, binary, plans   string
-	alone, reads                   bool
-	falkordb, postgres, etcd, kuzu string
+	span, limit                  time.Duration
+	runs, candidates, tenants    int
+	size                         bench.Size
+	scale                        float64
+	only, profile, binary, plans string
+	alone, reads                 bool
+	falkordb, postgres, etcd     string
+	kuzu, ladybug                string
 	// given has the values of the flags on the command line.
 	given map[string]string
 	// published leaves out the comparisons that the manual does not show.
@@ -41,6 +42,7 @@ func parseFlags(arguments []string) (o options, err error) {
 	f.StringVar(&o.postgres, "postgres", directoryOf("/usr/lib/postgresql/15/bin/initdb", "initdb"), "the directory with postgres, initdb and pg_basebackup")
 	f.StringVar(&o.etcd, "etcd", directoryOf("etcd"), "the directory with etcd")
 	f.StringVar(&o.kuzu, "kuzu", "", "a node_modules directory with kuzu")
+	f.StringVar(&o.ladybug, "ladybug", "", "a node_modules directory with @ladybugdb/core")
 	f.IntVar(&o.size.People, "people", 0, "nodes of the graph, with five relationships each (default 10000; for cost 20000)")
 	f.IntVar(&o.size.Documents, "documents", 0, "searches, cold: number of vectors and texts (default: by workload)")
 	f.IntVar(&o.size.Dimensions, "dimensions", 0, "searches, cold: numbers in a vector (default: by workload)")
@@ -138,6 +140,7 @@ func (o options) installations() []installation {
 		{"PostgreSQL", "postgres", o.postgres, []string{"postgres", "initdb", "pg_basebackup"}, "postgres"},
 		{"etcd", "etcd", o.etcd, []string{"etcd"}, "etcd"},
 		{"Kuzu", "kuzu", o.kuzu, []string{"kuzu/kuzujs.node"}, ""},
+		{"LadybugDB", "ladybug", o.ladybug, []string{"@ladybugdb/core/lbugjs.node"}, ""},
 	}
 }
 

@@ -18,24 +18,29 @@ import (
 //go:embed kuzu.mjs
 var kuzuScript []byte
 
-// kuzu is the library in a process of Node.js. Its statements are prepared, and it has no indexes but the primary keys.
+// kuzuPackages are the npm packages of the engines that have Kuzu's API and dialect.
+var kuzuPackages = map[string]string{kuzuName: "kuzu", ladybugName: "@ladybugdb/core"}
+
+// kuzu is Kuzu or its successor LadybugDB in a process of Node.js. Its statements are prepared, and it has no indexes but
+// the primary keys.
 type kuzu struct {
 	process
-	requests *json.Encoder
-	answers  *json.Decoder
-	release  string
+	requests      *json.Encoder
+	answers       *json.Decoder
+	name, release string
 }
 
-func (k *kuzu) version() string { return kuzuName + " " + k.release }
+func (k *kuzu) version() string { return k.name + " " + k.release }
 
-func kuzuAt(modules string) starter {
+// kuzuAt starts an engine of kuzuPackages from a node_modules directory.
+func kuzuAt(name, modules string) starter {
 	return func(ctx context.Context, folder string, d *dataset, files string) (engine, error) {
 		modules, err := filepath.Abs(modules)
 		script := filepath.Join(folder, "kuzu.mjs")
 		if err := cmp.Or(err, os.WriteFile(script, kuzuScript, 0o600)); err != nil {
 			return nil, err
 		}
-		command := cluster.Child("node", script, modules, filepath.Join(folder, "data"))
+		command := cluster.Child("node", script, modules, kuzuPackages[name], filepath.Join(folder, "data"))
 		command.Stderr = os.Stderr
 		in, inErr := command.StdinPipe()
 		out, outErr := command.StdoutPipe()
@@ -45,7 +50,7 @@ func kuzuAt(modules string) starter {
 		if err := command.Start(); err != nil {
 			return nil, err
 		}
-		k := &kuzu{process: process{command}, requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
+		k := &kuzu{process: process{command}, name: name, requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
 		var rows [][]string
 		for _, statement := range append(kuzuLoad(d, files), "CALL db_version() RETURN *") {
 			if rows, err = k.ask(ctx, statement, nil, loadLimit); err != nil {

@@ -1,10 +1,11 @@
 // @ts-check
-// Runs Kuzu on one thread. Each line of standard input is a request in JSON, and gets a line with its answer.
+// Runs Kuzu or LadybugDB, which has the same API, on one thread.
+// Each line of standard input is a request in JSON, and gets a line with its answer.
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 
-const [modules, folder] = process.argv.slice(2);
-const kuzu = createRequire(modules + "/")("kuzu");
+const [modules, library, folder] = process.argv.slice(2);
+const kuzu = createRequire(modules + "/")(library);
 const connection = new kuzu.Connection(new kuzu.Database(folder, 4 * 2 ** 30), 1);
 connection.initSync();
 

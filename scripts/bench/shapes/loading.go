@@ -106,7 +106,7 @@ func (l loading) importIntoKuzu(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	began := time.Now()
-	k, err := kuzuAt(l.Kuzu)(ctx, folder, l.data, l.folder)
+	k, err := kuzuAt(kuzuName, l.Kuzu)(ctx, folder, l.data, l.folder)
 	if err != nil {
 		return 0, err
 	}

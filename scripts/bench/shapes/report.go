@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/hivellm/nexus/cmd/nexus/bench/load"
@@ -35,10 +36,10 @@ func (r result) String() string {
 // results are by shape and engine.
 type results map[[2]string]result
 
-// ratio returns Nexus's time over that of the faster peer, or 0, and the peers that answered differently.
+// ratio returns Nexus's time over that of the fastest peer, or 0, and the peers that answered differently.
 func (all results) ratio(name string) (ratio float64, differing []string) {
 	ours := all[[2]string{name, nexusName}]
-	for _, peer := range []string{kuzuName, falkorName} {
+	for _, peer := range peerNames {
 		switch theirs := all[[2]string{name, peer}]; {
 		case ours.time == 0 || theirs.time == 0 || ours.capped && theirs.capped:
 		case !ours.capped && !theirs.capped && ours.answers != theirs.answers:
@@ -53,6 +54,7 @@ func (all results) ratio(name string) (ratio float64, differing []string) {
 // report adds the table and its summary. A shape that Nexus did not answer is an error, as the summary would hide it.
 func (all results) report(out *report.Report) (err error) {
 	var ratios load.Series
+	columns := report.Columns("shape | Nexus: | " + strings.Join(peerNames, ": | ") + ": | to the fastest peer:")
 	for _, s := range shapes {
 		ours, measured := all[[2]string{s.name, nexusName}]
 		if !measured {
@@ -69,14 +71,17 @@ func (all results) report(out *report.Report) (err error) {
 		for _, peer := range differing {
 			cell += "; " + peer + " answers differently"
 		}
-		out.Results.Row("shape | Nexus: | Kuzu: | FalkorDB: | to the faster peer:",
-			s.name, ours.String(), all[[2]string{s.name, kuzuName}].String(), all[[2]string{s.name, falkorName}].String(), cell)
+		cells := []string{s.name, ours.String()}
+		for _, peer := range peerNames {
+			cells = append(cells, all[[2]string{s.name, peer}].String())
+		}
+		out.Results.Row(columns, append(cells, cell)...)
 	}
 	if len(ratios) > 0 {
 		mean, worst := ratios.GeometricMean(), ratios.Spread().Max
 		out.Results.Note("Over %d shapes, the geometric mean of the ratios is %s, and the worst is %s.", len(ratios), report.Number(mean), report.Number(worst))
 		out.Headline(fmt.Sprintf("%d query shapes, processor time", len(ratios)),
-			fmt.Sprintf("%s × the faster of Kuzu and FalkorDB on average, %s × at worst", report.Number(mean), report.Number(worst)), report.Speed(1/mean, 1/worst))
+			fmt.Sprintf("%s × the fastest of Kuzu, LadybugDB and FalkorDB on average, %s × at worst", report.Number(mean), report.Number(worst)), report.Speed(1/mean, 1/worst))
 	}
 	return err
 }

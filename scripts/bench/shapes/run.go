@@ -33,8 +33,9 @@ const loadLimit = time.Hour
 
 // Options say what Run measures.
 type Options struct {
-	// Kuzu is a node_modules directory with kuzu; FalkorDB has redis-server and falkordb.so. "" leaves the peer out.
-	Kuzu, FalkorDB string
+	// Kuzu and Ladybug are node_modules directories with kuzu and @ladybugdb/core; FalkorDB has redis-server and
+	// falkordb.so. "" leaves the peer out.
+	Kuzu, Ladybug, FalkorDB string
 	// Binary is "" to build Nexus from this tree.
 	Binary string
 	// Only is a regular expression for the names of shapes.
@@ -56,7 +57,10 @@ func Run(ctx context.Context, o Options, out *report.Report) (err error) {
 	}
 	starters := map[string]starter{nexusName: nexusAt(o.Binary)}
 	if o.Kuzu != "" {
-		starters[kuzuName] = kuzuAt(o.Kuzu)
+		starters[kuzuName] = kuzuAt(kuzuName, o.Kuzu)
+	}
+	if o.Ladybug != "" {
+		starters[ladybugName] = kuzuAt(ladybugName, o.Ladybug)
 	}
 	if o.FalkorDB != "" {
 		starters[falkorName] = falkorAt(o.FalkorDB)

@@ -10,7 +10,7 @@ type shape struct {
 	name, graph, text string
 	// sets returns the parameters of a round; nil for one run without any.
 	sets func(round int) []parameters
-	// kuzu and falkor are the texts for a peer that lacks the syntax.
+	// kuzu and falkor are the texts for a peer that lacks the syntax. LadybugDB gets Kuzu's.
 	kuzu, falkor string
 	writes       bool
 }
@@ -23,7 +23,7 @@ var kept = regexp.MustCompile(`/\*keep ([^*]*)\*/`)
 func (s *shape) textFor(engine string) string {
 	text, with := s.text, ""
 	switch {
-	case engine == kuzuName && s.kuzu != "":
+	case kuzuPackages[engine] != "" && s.kuzu != "":
 		text = s.kuzu
 	case engine == falkorName:
 		if with = "WITH $1"; s.falkor != "" {
@@ -169,4 +169,7 @@ var shapes = []shape{
 		}},
 }
 
-const nexusName, kuzuName, falkorName = "Nexus", "Kuzu", "FalkorDB"
+const nexusName, kuzuName, ladybugName, falkorName = "Nexus", "Kuzu", "LadybugDB", "FalkorDB"
+
+// peerNames are in the order of the report's columns.
+var peerNames = []string{kuzuName, ladybugName, falkorName}
