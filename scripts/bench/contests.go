@@ -55,11 +55,17 @@ type side struct {
 	system      system
 	at          role
 	bolt, local bool
+	// managed puts each request between a BEGIN and a COMMIT, also at a peer. Otherwise requests commit by themselves.
+	managed bool
 	// instead is the workload of this side, if it is not the contest's. It runs on the data of the contest's.
 	instead string
 }
 
 func (s side) String() string {
+	if s.managed {
+		s.managed = false
+		return s.String() + ", managed"
+	}
 	if !s.system.isNexus() {
 		return string(s.system)
 	}
@@ -114,6 +120,8 @@ var (
 	plainCreates    = side{system: threeNodes, instead: "create"}
 	single          = side{system: oneNode}
 	singleBolt      = side{system: oneNode, bolt: true}
+	managedBolt     = side{system: oneNode, bolt: true, managed: true}
+	managedPostgres = side{system: postgreSQL, managed: true}
 	falkor          = side{system: falkorDB}
 	postgres        = side{system: postgreSQL}
 	postgresQuorum  = side{system: threePostgres}
@@ -126,6 +134,7 @@ var (
 // peerContests begin with memory, while the servers have done nothing else.
 var peerContests = []contest{
 	{name: "memory", what: "memory after loading and grouping", workload: "group", clients: 3, compares: memory, pairs: []pair{{spreadLocal, falkor, 1.2}}},
+	rate("managed-point", "point reads", "point", 16, pair{managedBolt, managedPostgres, 1}),
 	shortRead("point reads", "point", 1.2),
 	shortRead("1 hop", "hop1", 1),
 	shortRead("2 hops", "hop2", 1),
@@ -135,6 +144,8 @@ var peerContests = []contest{
 	rate("group-16", "`avg(age)` by city", "group", 16, pair{spreadLocal, falkor, 0}, pair{atLeaderLocal, falkor, 0}),
 	rate("paths-1", "count of all 2-hop paths", "paths", 1, pair{atLeaderLocal, falkor, 0}),
 	rate("paths-16", "count of all 2-hop paths", "paths", 16, pair{spreadLocal, falkor, 0}),
+	rate("managed-update", "single updates", "update", 16, pair{managedBolt, managedPostgres, 1}),
+	rate("updates", "single updates", "update", 16, pair{singleBolt, postgres, 0}),
 	creates(1).also(pair{atLeader, raftMembers, 0}),
 	creates(16, pair{singleBolt, side{system: falkorSynced}, 0}, pair{singleBolt, postgres, 1.5}).also(pair{single, postgres, 0}),
 	creates(64, pair{spreadBolt, etcdMembers, 1.5}, pair{spreadBolt, postgresQuorum, 1}, pair{spreadBolt, raftMembers, 1}, pair{spread, spreadBolt, 0}).
@@ -150,8 +161,11 @@ var peerHeadlines = []struct {
 	own, other           side
 	against              string
 }{
-	{"point reads, one node, Bolt", "reads-point", singleBolt, postgres, ""},
-	{"point reads, one node, Bolt", "reads-point", singleBolt, falkor, ""},
+	{"point reads in managed transactions, one node, Bolt", "managed-point", managedBolt, managedPostgres, string(postgreSQL)},
+	{"point reads by auto-commit, one node, Bolt", "reads-point", singleBolt, postgres, ""},
+	{"point reads by auto-commit, one node, Bolt", "reads-point", singleBolt, falkor, ""},
+	{"durable updates in managed transactions, one node, Bolt", "managed-update", managedBolt, managedPostgres, string(postgreSQL)},
+	{"durable updates by auto-commit, one node, Bolt", "updates", singleBolt, postgres, ""},
 	{"durable creates, three nodes, Bolt, 64 clients", "creates-64", spreadBolt, etcdMembers, ""},
 	{"durable creates, three nodes, Bolt, 64 clients", "creates-64", spreadBolt, postgresQuorum, ""},
 	{"bulk creates by `UNWIND`, three nodes, Bolt", "unwind-rows", spreadBolt, postgresQuorum, ""},

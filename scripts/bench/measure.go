@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -50,8 +51,25 @@ func connect(ctx context.Context, server server, side side, w *bench.Workload, c
 	if err != nil {
 		return nil, err
 	}
+	if side.managed {
+		dial = inTransactions(dial, w.Writes())
+	}
 	crowd, err := w.Connect(clients, dial)
 	return &entrant{side: side, server: server, crowd: crowd, each: w.Each}, err
+}
+
+// inTransactions returns what connects clients that send each request in a managed transaction.
+func inTransactions(plain dial, writes bool) dial {
+	return func(client int) (load.Conn, error) {
+		conn, err := plain(client)
+		if err != nil {
+			return nil, err
+		}
+		if transactor, ok := conn.(load.Transactor); ok {
+			return load.Managed(transactor, writes), nil
+		}
+		return nil, errors.Join(errors.New("the protocol has no transactions"), conn.Close())
+	}
 }
 
 // run sends requests for a span. usageAfter is serverUsage or awaitQuiet.

@@ -85,6 +85,7 @@ func TestMeasure_RefusesWrongAnswers(t *testing.T) {
 		{"hop3", "DISTINCT", ""},
 		{"group", "avg", "max"},
 		{"create", "CREATE (:Item", "CREATE (:Lost"},
+		{"update", "p.age + 1", "p.age"},
 		{"vectors", "node.n", "node.n + 1"},
 	} {
 		w, err := NewWorkload(c.workload, o.Size)
@@ -96,6 +97,36 @@ func TestMeasure_RefusesWrongAnswers(t *testing.T) {
 		if !errors.Is(err, ErrWrong) {
 			t.Errorf("%s with %q for %q: got %v, want a wrong answer", c.workload, c.to, c.from, err)
 		}
+	}
+}
+
+// uncommitted leaves its transaction open.
+type uncommitted struct{ load.Transactor }
+
+func (uncommitted) Commit() error { return nil }
+
+func TestManaged_WritesOnlyByItsCommit(t *testing.T) {
+	t.Parallel()
+	cluster, o := serve(t)
+	endpoints, err := cluster.Endpoints()
+	must(t, err)
+	endpoint := endpoints[0]
+	endpoint.Address = o.Bolt[0]
+	dial := func() load.Transactor {
+		conn, err := endpoint.DialBolt()
+		must(t, err)
+		t.Cleanup(func() { _ = conn.Close() })
+		return conn.(load.Transactor)
+	}
+	create := []load.Statement{{Text: "CREATE (:Item)"}}
+	must(t, Send(t.Context(), load.Managed(dial(), true), append(create, create...)))
+	must(t, Send(t.Context(), load.Managed(uncommitted{dial()}, true), create))
+	if Send(t.Context(), load.Managed(dial(), false), create) == nil {
+		t.Error("a transaction for reads accepted a write")
+	}
+	rows, err := load.Ask(t.Context(), load.Managed(dial(), false), load.Statement{Text: "MATCH (i:Item) RETURN count(i)"})
+	if err != nil || same(rows, [][]string{{"2"}}) != 1 {
+		t.Errorf("got %v, %v, want the 2 items that were committed", rows, err)
 	}
 }
 

@@ -83,6 +83,7 @@ var table = []struct {
 	{"group", 16, group},
 	{"paths", 16, paths},
 	{"create", 64, create},
+	{"update", 16, update},
 	{"link", 64, link},
 	{"star", 64, linkOfStar},
 	{"unwind", 8, unwindRows},

@@ -29,6 +29,14 @@ func unwindRange(Size) *Workload {
 	return writes(rowsOfUnwind, numbered("UNWIND range(1, 1000) AS i CREATE (:Item {id: $id + i})"))
 }
 
+// update makes another person a year older each time, so the sum of the ages counts the writes.
+func update(size Size) *Workload {
+	data := newPeople(size.People).data()
+	data.Name = "people who age" // reads cannot share the database, as they expect the generated ages
+	return &Workload{Data: data, variety: uint64(size.People), statements: numbered("MATCH (p:Person {id: $id}) SET p.age = p.age + 1"),
+		count: load.Statement{Name: "ages", Text: "MATCH (p:Person) RETURN sum(p.age)"}}
+}
+
 // link gives another person a relationship each time, to a new item.
 func link(size Size) *Workload {
 	w := writes(1, numbered("MATCH (p:Person {id: $id}) CREATE (p)-[:SAW]->(:Item)"))

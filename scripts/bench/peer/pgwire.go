@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/bench/load"
 )
 
-// postgresConn is a load.Conn that speaks version 3 of PostgreSQL's protocol.
+// postgresConn is a load.Transactor that speaks version 3 of PostgreSQL's protocol.
 type postgresConn struct {
 	net.Conn
 	reader   *bufio.Reader
@@ -20,8 +20,8 @@ type postgresConn struct {
 
 // Kinds of messages: those sent, and those received.
 const (
-	pgPassword, pgParse, pgBind, pgExecute, pgSync = 'p', 'P', 'B', 'E', 'S'
-	pgRow, pgError, pgReady                        = 'D', 'E', 'Z'
+	pgPassword, pgParse, pgBind, pgExecute, pgSync, pgQuery = 'p', 'P', 'B', 'E', 'S', 'Q'
+	pgRow, pgError, pgReady                                 = 'D', 'E', 'Z'
 )
 
 func dialPostgres(address, password string) (load.Conn, error) {
@@ -57,6 +57,13 @@ func (c *postgresConn) Prepare(s load.Statement) (load.Request, error) {
 	const allRows = "\x00\x00\x00\x00\x00" // of the portal without a name
 	return load.NewRequest(slices.Concat(pgMessage(pgBind, string(bind)+none), pgMessage(pgExecute, allRows), pgMessage(pgSync, ""))), nil
 }
+
+// pgBegin and pgCommit are simple queries, which is how drivers send them.
+var pgBegin, pgCommit = pgMessage(pgQuery, "BEGIN\x00"), pgMessage(pgQuery, "COMMIT\x00")
+
+func (c *postgresConn) Begin(bool) error { return c.Exchange(pgBegin) }
+
+func (c *postgresConn) Commit() error { return c.Exchange(pgCommit) }
 
 func (c *postgresConn) Exchange(request []byte) error { return c.exchange(request, func([]byte) {}) }
 

@@ -38,6 +38,8 @@ var inSQL = map[string]struct {
 	"hop3": {text: `SELECT count(DISTINCT c.target) FROM knows a JOIN knows b ON b.source = a.target JOIN knows c ON c.source = b.target
 		WHERE a.source = $1`},
 	"create":   {text: "INSERT INTO item VALUES ($1, 'a single one')"},
+	"update":   {text: "UPDATE person SET age = age + 1 WHERE id = $1"},
+	"ages":     {text: "SELECT sum(age) FROM person"},
 	"unwind":   {"INSERT INTO item SELECT unnest($1::bigint[]), unnest($2::text[])", []string{"id", "name"}},
 	"range":    {text: "INSERT INTO item (id) SELECT $1::bigint + generate_series(1, 1000)"},
 	"count":    {text: "SELECT count(*) FROM item"},

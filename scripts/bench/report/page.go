@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -38,23 +39,23 @@ func (p *Page) SetBlock(name, content string) error {
 }
 
 // SetHeadlines replaces the table rows whose first cell links to a target. There must be a headline for each such row,
-// so that none keeps an old figure or disappears.
+// so that none keeps an old figure or disappears. Further headlines become new rows after the last one, because a row
+// cannot be written before its figure is measured.
 func (p *Page) SetHeadlines(target string, headlines []Headline) error {
-	var out strings.Builder
-	link, rows := "]("+target+")", 0
-	for line := range strings.Lines(string(*p)) {
+	lines, link := slices.Collect(strings.Lines(string(*p))), "]("+target+")"
+	var rows []int
+	for i, line := range lines {
 		if first, _, _ := strings.Cut(line, " | "); strings.HasPrefix(first, "| [") && strings.HasSuffix(first, link) {
-			if rows < len(headlines) {
-				h := headlines[rows]
-				line = row("["+h.Measurement+link, h.Result, h.Verdict)
-			}
-			rows++
+			rows = append(rows, i)
+			lines[i] = ""
 		}
-		out.WriteString(line)
 	}
-	if rows != len(headlines) {
-		return fmt.Errorf("%d rows link to %s, but %d were measured", rows, target, len(headlines))
+	if len(rows) > len(headlines) || len(rows) == 0 && len(headlines) > 0 {
+		return fmt.Errorf("%d rows link to %s, but %d were measured", len(rows), target, len(headlines))
 	}
-	*p = Page(out.String())
+	for i, h := range headlines {
+		lines[rows[min(i, len(rows)-1)]] += row("["+h.Measurement+link, h.Result, h.Verdict)
+	}
+	*p = Page(strings.Join(lines, ""))
 	return nil
 }

@@ -48,10 +48,13 @@ func TestSetBlock_ReplacesOnlyAWellFormedBlock(t *testing.T) {
 func TestSetHeadlines_ReplacesExactlyTheRowsOfALink(t *testing.T) {
 	const others = "| [other](b#xy) | [1](b#x) | |\n\nSee [this](b#x).\n"
 	p, h := Page("| [old](b#x) | 1 | slower |\n"+others), Headline{"new", "2", "faster"}
-	if p.SetHeadlines("b#x", nil) == nil || p.SetHeadlines("b#x", []Headline{h, h}) == nil {
-		t.Error("a wrong number of rows was accepted")
+	if p.SetHeadlines("b#x", nil) == nil || p.SetHeadlines("b#z", []Headline{h}) == nil {
+		t.Error("a row without a headline, or a headline without a place, was accepted")
 	}
 	if err := p.SetHeadlines("b#x", []Headline{h}); err != nil || p != "| [new](b#x) | 2 | faster |\n"+others {
 		t.Errorf("got %q, %v", p, err)
+	}
+	if err := p.SetHeadlines("b#x", []Headline{{"first", "3", "level"}, h}); err != nil || p != "| [first](b#x) | 3 | level |\n| [new](b#x) | 2 | faster |\n"+others {
+		t.Errorf("with a further headline, got %q, %v", p, err)
 	}
 }

@@ -25,11 +25,14 @@ type boltConn struct {
 	reader   *bufio.Reader
 	size     [2]byte // of the chunk that is being read
 	message  []byte  // the last one read
+	// The messages around a transaction are encoded once.
+	beginRead, beginWrite, commit []byte
 }
 
 // Tags of the few messages that a load needs.
 const (
 	boltHello, boltLogon, boltRun, boltPull = 0x01, 0x6A, 0x10, 0x3F
+	boltBegin, boltCommit                   = 0x11, 0x12
 	boltSuccess, boltRecord                 = 0x70, 0x71
 )
 
@@ -37,13 +40,16 @@ const boltMagic, boltVersion = "\x60\x60\xB0\x17", "\x00\x00\x04\x05"
 
 var errNotBolt = errors.New("the server does not speak Bolt 5.4")
 
-// DialBolt connects and logs in.
+// DialBolt connects and logs in. The connection is a [Transactor].
 func (e Endpoint) DialBolt() (Conn, error) {
 	conn, err := e.dial()
 	if err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}
 	c := &boltConn{Conn: conn, database: e.Database, reader: bufio.NewReaderSize(conn, 64<<10)}
+	c.beginRead = message(boltBegin, c.options("mode", "r"))
+	c.beginWrite = message(boltBegin, c.options())
+	c.commit = message(boltCommit)
 	if err := c.login(e.Key); err != nil {
 		_ = conn.Close()
 		return nil, fmt.Errorf("log in at %s: %w", e.Address, err)
@@ -74,7 +80,7 @@ func (c *boltConn) login(key string) error {
 
 // Prepare implements Conn: a RUN, and a PULL of all rows.
 func (c *boltConn) Prepare(s Statement) (Request, error) {
-	parameters, options := textMap(), textMap()
+	parameters := textMap()
 	if s.Parameters != nil {
 		text, err := json.Marshal(s.Parameters)
 		if err != nil {
@@ -86,11 +92,8 @@ func (c *boltConn) Prepare(s Statement) (Request, error) {
 		}
 		parameters = packstream.AppendValue(nil, values, packstream.Form{})
 	}
-	if c.database != "" {
-		options = textMap("db", c.database)
-	}
 	all := packstream.AppendInt(packstream.AppendString(packstream.AppendMapSize(nil, 1), "n"), -1)
-	r := Request{text: append(message(boltRun, packstream.AppendString(nil, s.Text), parameters, options), message(boltPull, all)...)}
+	r := Request{text: append(message(boltRun, packstream.AppendString(nil, s.Text), parameters, c.options()), message(boltPull, all)...)}
 	id := packstream.AppendInt(packstream.AppendString(nil, "id"), FirstNumber)
 	if at := bytes.Index(r.text, id); at >= 0 {
 		r.binary = at + len(id) - 4
@@ -98,14 +101,33 @@ func (c *boltConn) Prepare(s Statement) (Request, error) {
 	return r, nil
 }
 
-// Exchange implements Conn.
-func (c *boltConn) Exchange(request []byte) error {
-	return c.exchange(request, func() error { return nil })
+// options encodes the options of a RUN or BEGIN: the given keys and values, and the database.
+func (c *boltConn) options(texts ...string) []byte {
+	if c.database != "" {
+		texts = append(texts, "db", c.database)
+	}
+	return textMap(texts...)
 }
+
+// Begin implements Transactor.
+func (c *boltConn) Begin(writes bool) error {
+	if writes {
+		return c.exchange(c.beginWrite, 1, skipRecord)
+	}
+	return c.exchange(c.beginRead, 1, skipRecord)
+}
+
+// Commit implements Transactor.
+func (c *boltConn) Commit() error { return c.exchange(c.commit, 1, skipRecord) }
+
+// Exchange implements Conn.
+func (c *boltConn) Exchange(request []byte) error { return c.exchange(request, 2, skipRecord) }
+
+func skipRecord() error { return nil }
 
 // Rows implements Conn.
 func (c *boltConn) Rows(request []byte) (rows [][]string, err error) {
-	err = c.exchange(request, func() error {
+	err = c.exchange(request, 2, func() error {
 		row, err := c.field(value.KindList)
 		if err == nil {
 			rows = append(rows, cells(row.List()))
@@ -115,12 +137,12 @@ func (c *boltConn) Rows(request []byte) (rows [][]string, err error) {
 	return rows, err
 }
 
-// exchange sends two messages and reads up to the end of the second answer.
-func (c *boltConn) exchange(request []byte, record func() error) error {
+// exchange sends a request of so many messages, and reads up to the end of the last answer.
+func (c *boltConn) exchange(request []byte, messages int, record func() error) error {
 	if _, err := c.Write(request); err != nil {
 		return fmt.Errorf("send: %w", err)
 	}
-	for open := 2; open > 0; {
+	for open := messages; open > 0; {
 		if err := c.read(); err != nil {
 			return fmt.Errorf("read: %w", err)
 		}
