@@ -98,8 +98,18 @@ func (n *nexus) watchMemory(addedMiB *float64) (stop func()) {
 
 // command runs the binary as a client with the tenant's key, and adds its processor time to spent.
 func (n *nexus) command(spent *time.Duration, arguments ...string) error {
-	child := cluster.Child(n.cluster.Binary(), arguments...)
-	child.Env = append(os.Environ(), "NEXUS_ADDR="+n.cluster.Nodes[0].HTTP, "NEXUS_API_KEY="+n.tenant.Key())
+	return n.commandAs(n.tenant.Key(), spent, arguments...)
+}
+
+// commandAs is command with any key. Both run in the cluster's directory.
+func (n *nexus) commandAs(key string, spent *time.Duration, arguments ...string) error {
+	binary, err := filepath.Abs(n.cluster.Binary())
+	if err != nil {
+		return err
+	}
+	child := cluster.Child(binary, arguments...)
+	child.Dir = n.cluster.Dir
+	child.Env = append(os.Environ(), "NEXUS_ADDR="+n.cluster.Nodes[0].HTTP, "NEXUS_API_KEY="+key)
 	if output, err := child.CombinedOutput(); err != nil {
 		return fmt.Errorf("nexus %s: %w: %s", arguments[0], err, output)
 	}

@@ -55,6 +55,7 @@ var suites = []suite{
 	{name: "changes", measure: measureChanges, runs: 5, flags: "for runs binary profile"},
 	{name: "batches", measure: measureBatches, runs: 3, flags: "runs only binary alone falkordb"},
 	{name: "loading", measure: measureLoading, runs: 3, flags: "runs binary scale kuzu"},
+	{name: "breadth", measure: measureBreadth, runs: 3, flags: "runs only binary scale"},
 	{name: "growth", measure: measureGrowth, runs: 3, flags: contestFlags + "people"},
 	{name: "serial", measure: measureSerial, flags: "only binary"},
 	{name: "hub", measure: hubTenants.measure, runs: 7, flags: "for runs binary tenants"},

@@ -142,12 +142,15 @@ func (u usage) since(before usage) (total time.Duration) {
 }
 
 // awaitQuiet waits for the end of work that a server has put off, such as compactions, and returns its usage up to then.
-func awaitQuiet(s server) usage {
+func awaitQuiet(s server) usage { return awaitBelow(s, quietTime) }
+
+// awaitBelow is awaitQuiet with another limit than quietTime.
+func awaitBelow(s server, limit time.Duration) usage {
 	before := serverUsage(s)
 	for range quietLooks {
 		time.Sleep(quietSpan)
 		now := serverUsage(s)
-		if now.since(before) < quietTime {
+		if now.since(before) < limit {
 			break
 		}
 		before = now
