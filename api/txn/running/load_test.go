@@ -139,3 +139,20 @@ func TestLoad_IsListedStoppedAndBilledLikeAQuery(t *testing.T) {
 		}
 	})
 }
+
+func TestLoad_StopsWaitingForItsClientWhenItsKeyEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		table, revoked := NewTable(Config{}), errors.New("revoked")
+		go table.Watch(t.Context(), func() bool { return true }, func(Spec) error { return revoked })
+		load := table.Load(t.Context(), Owner{Tenant: tenantOf(t, 1), KeyID: "key"})
+		defer load.Release()
+		if _, err := load.Enlarge(nil, slowBufferBytes); err != nil {
+			t.Fatal(err)
+		}
+		ctx, wake := context.WithCancel(t.Context())
+		load.Waits(wake)
+		if <-ctx.Done(); load.Settle() != revoked {
+			t.Errorf("got %v, want the revocation", load.Settle())
+		}
+	})
+}

@@ -213,18 +213,30 @@ func (t *Table) killLoad(number uint64, cause error) bool {
 
 // recheckLoads stops each load whose API key, or whose tenant if it has no key, check refuses.
 func (t *Table) recheckLoads(check func(Spec) error) {
-	owners := map[*loadEntry]Owner{}
+	owners := map[*Load]Owner{}
 	t.mu.Lock()
 	for l := range t.loads {
 		if l.owner.KeyID != "" || l.owner.EndsWithTenant {
-			owners[l.entry] = l.owner
+			owners[l] = l.owner
 		}
 	}
 	t.mu.Unlock()
-	for entry, owner := range owners {
+	for l, owner := range owners {
 		if err := check(Spec{Tenant: owner.Tenant, KeyID: owner.KeyID, AuthVersion: owner.AuthVersion, Function: tenancy.PermissionAnyKey}); err != nil {
-			t.stopLoad(entry, err)
+			t.revokeLoad(l, err)
 		}
+	}
+}
+
+// revokeLoad stops a load unless it has ended meanwhile. A request that has had no effect yet also stops waiting, as for a slow upload.
+func (t *Table) revokeLoad(l *Load, cause error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if l.entry == nil {
+		return
+	}
+	if t.stopLoad(l.entry, cause); !l.queried {
+		l.end(context.Cause(l.entry.context))
 	}
 }
 
