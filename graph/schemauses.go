@@ -2,6 +2,7 @@ package graph
 
 import (
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/graph/internal/btree"
@@ -10,6 +11,8 @@ import (
 // nameUses finds the indexes, or the requirements, that use a label, type or property key. Each list of positions is sorted, and not empty.
 type nameUses struct {
 	lists btree.Tree[uint32, appendOnly[int]]
+	// copiedBy is the token that shares no list with another version, or 0.
+	copiedBy uint64
 }
 
 func (n nameID) useKey() uint32 { return uint32(n.kind)*MaxNames + n.id }
@@ -24,19 +27,30 @@ func (u *nameUses) add(position int, names iter.Seq[nameID], token uint64) {
 	}
 }
 
-// remove removes a position, and lowers those above it.
+// remove removes a position, and lowers those above it. Only the first call of a token copies the lists, so many drops in one write stay cheap.
 func (u *nameUses) remove(position int, token uint64) {
-	var kept btree.Tree[uint32, appendOnly[int]]
+	if u.copiedBy != token {
+		var copies btree.Tree[uint32, appendOnly[int]]
+		all := btree.From(&u.lists, 0)
+		for key, list, ok := btree.Next(&all); ok; key, list, ok = btree.Next(&all) {
+			btree.Set(&copies, key, appendOnly[int]{items: slices.Clone(list.items)}, token)
+		}
+		u.lists, u.copiedBy = copies, token
+	}
+	shortened := map[uint32][]int{}
 	all := btree.From(&u.lists, 0)
 	for key, list, ok := btree.Next(&all); ok; key, list, ok = btree.Next(&all) {
-		if list.items[len(list.items)-1] >= position {
-			list = appendOnly[int]{items: closeGap(slices.Clone(list.items), position)}
-		}
-		if len(list.items) > 0 {
-			btree.Set(&kept, key, list, token)
+		if left := closeGap(list.items, position); len(left) < len(list.items) {
+			shortened[key] = left
 		}
 	}
-	u.lists = kept
+	for _, key := range slices.Sorted(maps.Keys(shortened)) {
+		if left := shortened[key]; len(left) > 0 {
+			btree.Set(&u.lists, key, appendOnly[int]{items: left}, token)
+		} else {
+			btree.Remove(&u.lists, key, token)
+		}
+	}
 }
 
 // closeGap removes a position from a list, and lowers those above it.
