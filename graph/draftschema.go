@@ -166,6 +166,9 @@ func (d *Draft) define(code byte, c *ConstraintDefinition, x *IndexDefinition, b
 	return err
 }
 
+// ChangesSchema reports whether a draft has created or dropped an index or a constraint.
+func ChangesSchema(d *Draft) bool { return d.m.g.meta.SchemaVersion != d.origin.meta.SchemaVersion }
+
 // DropIndex drops an index. If a constraint owns it, the error is an *OwnedIndexError.
 func (d *Draft) DropIndex(name string) error { return d.drop(opDropIndex, name, name) }
 

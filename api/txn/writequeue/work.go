@@ -33,7 +33,7 @@ func (q *writeQueue) beginWork(t *ticket) {
 
 // paceRest begins the work that follows the evaluation of a job, if that may take long.
 func (q *writeQueue) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) error {
-	if draft.Bytes() > smallWriteBytes || base.Meta().Capture.Mode != graph.CaptureOff || migration.CountMarkers(base) > 0 {
+	if draft.Bytes() > smallWriteBytes || graph.ChangesSchema(draft) || base.Meta().Capture.Mode != graph.CaptureOff || migration.CountMarkers(base) > 0 {
 		q.beginWork(t)
 	}
 	if t.work == (work{}) {

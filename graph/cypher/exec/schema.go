@@ -22,8 +22,12 @@ func runSchema(ctx context.Context, q *bind.Query, d *graph.Draft, in *Inputs, s
 		return Result{}, err
 	}
 	if d != nil {
-		outer := d.OnLongWork(longWorkPause(ctx, in))
+		pause := longWorkPause(ctx, in)
+		outer := d.OnLongWork(pause)
 		defer func() { d.OnLongWork(outer) }()
+		if err := pause(); err != nil { // its time counts from its first checkpoint
+			return Result{}, err
+		}
 	}
 	var result Result
 	if q.Mode == ast.ModeProfile {
