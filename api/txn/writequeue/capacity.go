@@ -54,7 +54,12 @@ func (q *writeQueue) claimForGrowth(changes *graph.Changes, base, from, to graph
 
 // storedBytes returns what the tenant keeps on a disk, as far as it is known while a write to one of its databases has reached a version.
 func (q *writeQueue) storedBytes(reached graph.Meta) uint64 {
-	return max(q.set.config.Machine.Registry().Usage(q.place.Tenant).Bytes, reached.Bytes) + reached.Capture.Bytes
+	machine := q.set.config.Machine
+	bytes := max(machine.Registry().Usage(q.place.Tenant).Bytes, reached.Bytes)
+	if reached.Capture.Mode != graph.CaptureOff {
+		bytes += machine.Feed().EventBytes(q.place.Tenant)
+	}
+	return bytes
 }
 
 // loggedBytes returns what changes take in the log.

@@ -280,6 +280,7 @@ func TestBounds_ALargeTenantLeavesTheLastRoomToSmallOnes(t *testing.T) {
 		large.Nodes[0].FreeBytes = free.Load
 		large.restart(large.T, 0)
 		small := large.neighbour("small")
+		small.run(capture("FULL"), documents(80, 100_000), "MATCH (d:Document) DELETE d", capture("OFF"))
 		large.run(documents(80, 100_000))
 		time.Sleep(10 * time.Second)
 		free.Store(free.Load() - large.Nodes[0].Raft.UnclaimedRoomBytes(tenancy.ID{}) - 29<<20) // which leaves 3 of the 32 MiB that are spared
