@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
 )
@@ -10,15 +12,25 @@ type LaterState struct {
 	*Offline
 	// witnessed has the names and keys that tenants have got before command.LevelIdentities. No record kept those beyond a rename or a move.
 	witnessed map[tenancy.ID]tenancy.Record
+	// elsewhere has the tenants that were in other cells when this one left its service. What it keeps of them then looks like a deletion.
+	elsewhere map[tenancy.ID]formerTenant
+}
+
+type formerTenant struct {
+	record    tenancy.Record
+	admission uint64 // of its account; a later import has another
 }
 
 // NewLaterState takes a copy of the restored state.
 func NewLaterState(copied *Offline) *LaterState {
-	return &LaterState{copied, map[tenancy.ID]tenancy.Record{}}
+	return &LaterState{copied, map[tenancy.ID]tenancy.Record{}, map[tenancy.ID]formerTenant{}}
 }
 
 // Replay applies the next entry.
 func (l *LaterState) Replay(entry *Entry) error {
+	if err := l.noteLeaving(entry); err != nil {
+		return err
+	}
 	hasRecords := l.FeatureLevel() >= command.LevelIdentities
 	if err := l.Offline.Replay(entry); err != nil || hasRecords {
 		return err
@@ -30,6 +42,33 @@ func (l *LaterState) Replay(entry *Entry) error {
 		return true
 	})
 	return err
+}
+
+// noteLeaving precedes the application of an entry.
+func (l *LaterState) noteLeaving(entry *Entry) error {
+	leaves := func(c command.Command) bool {
+		set, ok := c.(*command.SetCells)
+		return ok && set.Membership != nil && set.Membership.Self == 0
+	}
+	if !l.Registry().Cells().Member() || !slices.ContainsFunc(CommandsOf(entry), leaves) {
+		return nil
+	}
+	_, err := consult(l.Directory(), func(r *roster) bool {
+		for _, t := range r.tenants.Values() {
+			if !t.phase().Owns() && t.phase() != tenancy.PhaseDiverged { // a diverged copy stays as a tenant
+				l.elsewhere[t.account.ID] = formerTenant{r.record(t.account.ID), t.account.Admission}
+			}
+		}
+		return true
+	})
+	return err
+}
+
+// isElsewhere reports whether a tenant was in another cell when this one left its service, and has not come back.
+func (l *LaterState) isElsewhere(r *roster, id tenancy.ID) bool {
+	former, was := l.elsewhere[id]
+	t, known := r.tenants.Get(id.Number())
+	return was && known && t.dropped() && t.account.Admission == former.admission
 }
 
 // witness notes what the state says of the names and keys that a command mentions. The command itself may have been refused.
@@ -87,5 +126,8 @@ func namesAskedFor(c command.Command) (names []string) {
 
 // record returns all that the state knows or knew of a tenant.
 func (l *LaterState) record(r *roster, id tenancy.ID) tenancy.Record {
+	if l.isElsewhere(r, id) {
+		return l.elsewhere[id].record.Merged(l.witnessed[id])
+	}
 	return r.record(id).Merged(l.witnessed[id])
 }

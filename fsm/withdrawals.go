@@ -82,7 +82,7 @@ func (o *Offline) WithdrawnBy(later *LaterState) (w Withdrawals, err error) {
 				takeBackFromHeirs(restored, now, records, id)
 			}
 			for _, id := range ids {
-				w.compareTenant(restored, now, *records[id])
+				w.compareTenant(restored, now, *records[id], later.isElsewhere(now, id))
 			}
 			w.dropKnownDeletions(restored)
 			w.compareKeys(restored, now)
@@ -129,11 +129,11 @@ func (d Directory) allRevocations() (map[tenancy.Route]command.Revocation, error
 	return all, cmp.Or(badList, badTombstones)
 }
 
-func (w *Withdrawals) compareTenant(restored, later *roster, record tenancy.Record) {
+func (w *Withdrawals) compareTenant(restored, later *roster, record tenancy.Record, isElsewhere bool) {
 	id := record.Tenant
 	before, now := restored.record(id), laterRecord{Record: record}
 	now.endedByHub = now.Held(tenancy.FactHubSuspension)
-	if t, known := later.tenants.Get(id.Number()); known && t.phase().Owns() {
+	if t, known := later.tenants.Get(id.Number()); known && t.phase().Owns() && !isElsewhere {
 		hubStatus := later.hubStatus(t.account)
 		userEnded, active := hubStatus != "" && hubStatus != tenancy.StatusActive, t.account.Status == tenancy.StatusActive
 		now.served = !t.dropped()

@@ -89,6 +89,21 @@ func TestFork_RepeatsWhatWasWithdrawnSinceTheBackup(t *testing.T) {
 	})
 }
 
+func TestFork_TakesNoMoveForADeletionAfterTheCellHasLeft(t *testing.T) {
+	r := newRig(t)
+	moved, deleted := r.tenant("moved"), r.tenant("deleted")
+	r.must(r.becomeCell(tenancy.HomeCell))
+	later := r.future(t)
+	later.moveSteps(moved, 2, tenancy.StepLeave, tenancy.StepAttempt, tenancy.StepFence, tenancy.StepDepart, tenancy.StepPurge)
+	later.must(later.next(&command.SetCells{Membership: &command.Membership{}}))
+	later.must(later.next(&command.DeleteTenant{Tenant: deleted}))
+	r.restoreBefore(t, later)
+	_, hasMoved := r.m.Registry().Account(moved)
+	if _, hasDeleted := r.m.Registry().Account(deleted); !hasMoved || hasDeleted {
+		t.Errorf("the restored state has the moved tenant: %v, and the deleted one: %v", hasMoved, hasDeleted)
+	}
+}
+
 func TestFork_RemovesLostMembers(t *testing.T) {
 	r := newRig(t)
 	if _, err := (&Offline{r.m}).Fork(Fork{ClusterID: testCluster, Lost: []string{"n2"}}); err != nil || !r.m.RemovedMember("n2") {
