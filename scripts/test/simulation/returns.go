@@ -19,6 +19,9 @@ import (
 func bringBack(s step, t *tenant, arguments []string) {
 	raiseLevel(s.world)
 	at, event := choose(s, "interrupt", 0, 0, 1, 2, 3, 4, 6), choose(s, "event", "kill", "rival", "crash")
+	if event == "crash" && s.pruning && slices.Contains(arguments, "--to") { // the command may wait for the crashed cell until its moment is pruned
+		event = "kill"
+	}
 	var first, rival site.Result
 	requests, crashed := 0, choose(s, "crashed", s.cells...)
 	switch rival.Exit = apierror.ExitFailure; {
