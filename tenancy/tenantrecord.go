@@ -51,8 +51,9 @@ func NewHold(kind FactKind, seed string, atMs int64) Fact {
 	return Fact{Kind: kind, ID: routeOf('h', seed), AtMs: atMs}
 }
 
-// MaxKeyFactBytes bounds Fact.Key. It is part of the log's format.
-const MaxKeyFactBytes = 2048
+// MaxKeyFactBytes bounds Fact.Key, and is enough for every valid key. It is part of the log's format. maxKeyFactsBytes bounds those of a
+// record together, so that it fits into a command.
+const MaxKeyFactBytes, maxKeyFactsBytes = 8 << 10, 2 << 20
 
 // KeyFact returns the fact about a key. It has ended if the key was revoked or rotated.
 func KeyFact(key *KeyRecord) Fact {
@@ -110,8 +111,8 @@ func (r Record) Equal(other Record) bool {
 	return r.Identity == other.Identity && r.Complete == other.Complete && slices.Equal(r.Facts, other.Facts) && slices.Equal(r.Keys, other.Keys)
 }
 
-// Add merges facts into the record, and leaves its earlier copies alone. Beyond MaxFacts, revoked and then old keys make room,
-// and then the oldest facts that no longer count.
+// Add merges facts into the record, and leaves its earlier copies alone. If the record is too large, revoked and then old keys
+// make room, and then the oldest facts that no longer count.
 func (r *Record) Add(news ...Fact) {
 	r.Facts = slices.Clone(r.Facts)
 	for _, fact := range news {
@@ -130,10 +131,12 @@ func (r *Record) Add(news ...Fact) {
 		}
 		r.Facts[at].Turn = max(own.Turn, fact.Turn)
 	}
-	for len(r.Facts) > MaxFacts {
+	for len(r.Facts) > MaxFacts || r.keyBytes() > maxKeyFactsBytes {
 		name, _ := r.Name()
 		weight := func(f Fact) int {
 			switch {
+			case len(r.Facts) <= MaxFacts && f.Key == "": // it would free no bytes
+				return 3
 			case f.Kind == FactKey && f.Key == "" && f.Name == "":
 				return 0
 			case f.Kind == FactKey:
@@ -146,6 +149,13 @@ func (r *Record) Add(news ...Fact) {
 		least := slices.MinFunc(r.Facts, func(a, b Fact) int { return cmp.Or(cmp.Compare(weight(a), weight(b)), cmp.Compare(a.AtMs, b.AtMs)) })
 		r.Facts = slices.DeleteFunc(r.Facts, func(f Fact) bool { return f == least })
 	}
+}
+
+func (r *Record) keyBytes() (bytes int) {
+	for i := range r.Facts {
+		bytes += len(r.Facts[i].Key)
+	}
+	return bytes
 }
 
 // Find returns the fact of a kind that has an id.

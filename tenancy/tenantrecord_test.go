@@ -1,7 +1,10 @@
 package tenancy
 
 import (
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -46,5 +49,30 @@ func TestRecord_KeepsItsNameAndItsHoldsWhenItIsFull(t *testing.T) {
 	}
 	if name, _ := record.Name(); len(record.Facts) != MaxFacts || name.Name != "shop" || !record.Held(FactHubSuspension) {
 		t.Errorf("got %d facts, the name %q and the holds %+v", len(record.Facts), name.Name, record.Holds())
+	}
+}
+
+func TestRecord_HoldsItsNewestKeysHoweverLargeTheyAre(t *testing.T) {
+	databases := make([]string, MaxBoundDatabases)
+	for i := range databases {
+		databases[i] = fmt.Sprintf("d%0*d", MaxDatabaseName-1, i)
+	}
+	binding, badBinding := NewBinding(databases, "")
+	restriction, badRestriction := NewRestriction(strings.Repeat("r", 63), map[string]any{"a": strings.Repeat("x", MaxAttributeBytes-16)})
+	binding, badRole := binding.Restrict(restriction, databases[0])
+	if err := errors.Join(badBinding, badRestriction, badRole); err != nil {
+		t.Fatal(err)
+	}
+	hold := NewHold(FactSuspension, "seed", 1)
+	record := Record{Tenant: IDFromNumber(1), Facts: []Fact{hold}}
+	for i := range int64(700) {
+		record.Add(KeyFact(&KeyRecord{
+			ID: fmt.Sprintf("%016d", i), Name: strings.Repeat("n", MaxKeyName), Kind: KeyLive, Role: RoleTenant, Tenant: record.Tenant, CreatedAtMs: i + 1,
+			AuthVersion: 1, SecretSHA256: SecretHash{1}, Narrowing: Narrowing{Binding: binding},
+		}))
+	}
+	newest := slices.DeleteFunc(record.UnrevokedKeys(), func(key KeyRecord) bool { return key.CreatedAtMs <= 700-256 })
+	if len(newest) != 256 || record.keyBytes() > maxKeyFactsBytes || !record.Held(FactSuspension) {
+		t.Errorf("the record has %d of its newest keys in %d bytes, and its hold: %v", len(newest), record.keyBytes(), record.Held(FactSuspension))
 	}
 }
