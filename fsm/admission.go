@@ -75,7 +75,7 @@ func (r *roster) checkVacant(a *command.Admission) error {
 		return refuseImport("tenant %s is not the tenant of the file", id)
 	}
 	if t, known := r.tenants.Get(id.Number()); known && a.Cell == r.cells.Self && s.Cell == a.Cell && t.phase() == tenancy.PhaseDiverged && !t.dropped() {
-		return refuseBesideDivergedCopy(id)
+		return r.cells.refuseBesideDivergedCopy(id)
 	}
 	if s.State == StatePlaced && (s.Cell != a.Cell || s.Cell == r.cells.Self && r.hasData(id)) {
 		return refuseImport("tenant %s exists: --replace gives it the file's data, and --name makes a copy", id)
@@ -86,8 +86,9 @@ func (r *roster) checkVacant(a *command.Admission) error {
 	return nil
 }
 
-func refuseBesideDivergedCopy(id tenancy.ID) error {
-	return refuseImport(`this cell keeps a diverged copy of tenant %s: export it, and delete it with "nexus cell discard"`, id)
+func (c *Cells) refuseBesideDivergedCopy(id tenancy.ID) error {
+	self, _ := c.Cell(c.Self) // only a cell has such copies
+	return refuseImport(`cell %s keeps a diverged copy of tenant %s: export it with --cell %[1]s, and delete it with "nexus cell discard %[1]s %[2]s"`, self.Name, id)
 }
 
 // presentName returns the name of a lost tenant, or "" if it has none.

@@ -126,13 +126,14 @@ func (b *importBatch) begin(c *command.BeginImport) Result {
 	t, known := b.state.tenants.Get(c.Tenant.Number())
 	switch {
 	case known && t.phase() == tenancy.PhaseDiverged && !t.dropped():
-		return Result{Err: refuseBesideDivergedCopy(c.Tenant)}
+		return Result{Err: b.state.cells.refuseBesideDivergedCopy(c.Tenant)}
 	case known && (t.sealed() || !t.dropped() && !t.phase().Owns()):
 		return Result{Err: ErrImportPending}
 	case b.state.registry().hasData(c.Tenant):
 		return Result{Err: refuseImport("tenant %s exists", c.Tenant)}
 	case (!known || !t.importing()) && b.state.cells.imports.Len() >= MaxImports:
-		return Result{Err: refuseImport(`%d imports are unfinished: finish them, or delete one with "nexus tenant restores discard"`, MaxImports)}
+		first, _ := firstTenants(b.state.cells.imports, 1)
+		return Result{Err: refuseImport(`%d imports are unfinished, such as that of tenant %s: finish them, or find one with "nexus tenant restores ls id:%[2]s" and discard it`, MaxImports, first[0])}
 	}
 	return b.restores.prepareSet(b.vacate(c.Tenant, c.Label), &c.PrepareRestore)
 }
