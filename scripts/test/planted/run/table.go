@@ -167,9 +167,11 @@ var table = []row{
 	// A counted branch uses a relationship of the row again. Trigger: random graphs and queries, planned for invented statistics and
 	// without any rule.
 	{"branch-takes-known-relationship", "planner", "./graph/cypher/internal/differential", "TestRewrites_ChangeNoAnswer"},
-	// A scan before n.x = 1 skips the nodes with 1.0.
+	// A scan for the top rows ends after its best band of values, although that had too few rows.
 	{"only-the-first-band", "planner", "./graph/cypher/exec", "TestSkipWorse_KeepsTheFirstRows"},
+	// An aggregate takes the remembered number of another node that has the same place in the table.
 	{"number-of-another-node", "planner", "./graph/cypher/exec", "TestRecurringNumbers_GiveTheSameSums"},
+	// A scan before n.x = 1 skips the nodes with 1.0.
 	{"screen-drops-equal-float", "planner", "./graph/cypher/exec", "TestLookAhead_KeepsWhatTheConditionsAccept"},
 	// Two counted branches may begin with the same relationship.
 	{"pair-shares-a-relationship", "planner", "./graph/cypher/internal/differential", "TestCounts_ChangeNoAnswer"},
