@@ -29,7 +29,7 @@ func readAudit(w *world, c *cell) (log auditLog) {
 			for _, record := range page.Records {
 				log.records[record.Hash] = record
 			}
-			if log.gaps, since = append(log.gaps, page.Gaps...), page.Next; len(page.Records) < 1000 {
+			if log.gaps, since = append(log.gaps, page.Gaps...), page.Next; !page.More {
 				return ""
 			}
 		}
