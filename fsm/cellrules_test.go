@@ -97,3 +97,16 @@ func TestDirectory_RemembersNamesAndRevocations(t *testing.T) {
 	want("after the expiry", "", lasting, true, true)
 	r.wantRefused("facts without their publication", &command.PublishTenants{Header: r.header(), Facts: &command.Facts{Tenants: make([]command.TenantFacts, 1)}})
 }
+
+func TestDirectory_RemembersANameThatAFullRecordHasForgotten(t *testing.T) {
+	r := newRig(t)
+	id := r.tenant("ann")
+	for i := range tenancy.MaxFacts + 1 {
+		account := r.m.Registry().Tenants()[0]
+		account.Name = fmt.Sprint("renamed", i)
+		r.must(&command.UpdateTenant{Header: r.header(), Account: account})
+	}
+	if last, err := r.m.Directory().LastUse("ann"); err != nil || last != (NameUse{Tenant: id}) {
+		t.Errorf("the last use of the name is %+v (%v)", last, err)
+	}
+}

@@ -44,15 +44,19 @@ type claim struct {
 	tenancy.Fact
 }
 
-// claimsOn returns the tenants that have had a name last, and those of also that have had it, beginning with the latest.
-func (r *roster) claimsOn(name string, also ...tenancy.ID) (claims []claim) {
-	var ids []tenancy.ID
+// listedHolders returns the tenants that have had a name last, beginning with the latest. A full record may have forgotten the name since.
+func (r *roster) listedHolders(name string) (ids []tenancy.ID) {
 	raw, found, err := r.sys.Read(store.Directory, nameHoldersSuffix(name))
 	if r.note(err); found {
 		r.note(decodeSystemRecord(raw, 1, nameHoldersCodec(&ids)))
 	}
+	return ids
+}
+
+// claimsOn returns the tenants that have had a name last, and those of also that have had it, beginning with the latest.
+func (r *roster) claimsOn(name string, also ...tenancy.ID) (claims []claim) {
 	number, _ := r.names.Get(name)
-	ids = slices.Concat(ids, also, []tenancy.ID{tenancy.IDFromNumber(number), r.route(tenancy.RouteOfName(name))})
+	ids := slices.Concat(r.listedHolders(name), also, []tenancy.ID{tenancy.IDFromNumber(number), r.route(tenancy.RouteOfName(name))})
 	slices.SortFunc(ids, tenancy.ID.Compare)
 	for _, id := range slices.Compact(ids) {
 		record := r.facts(id)
@@ -107,6 +111,12 @@ func (r *roster) lastUse(name string) (last NameUse) {
 	if last.Forgotten = forgotten; len(claims) > 0 {
 		last.Tenant = claims[0].record.Tenant
 		return last
+	}
+	for _, id := range r.listedHolders(name) {
+		if len(r.facts(id).Facts) == tenancy.MaxFacts {
+			last.Tenant = id
+			return last
+		}
 	}
 	r.tenants.Scan(func(_ uint64, t *tenant) bool { // a deletion before feature level 24 has stored no record
 		if t.account.Name == name && t.dropped() && t.phase().Owns() && tenancy.IdentityOf(t.account) != "" {

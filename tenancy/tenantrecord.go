@@ -111,8 +111,7 @@ func (r Record) Equal(other Record) bool {
 	return r.Identity == other.Identity && r.Complete == other.Complete && slices.Equal(r.Facts, other.Facts) && slices.Equal(r.Keys, other.Keys)
 }
 
-// Add merges facts into the record, and leaves its earlier copies alone. If the record is too large, revoked and then old keys
-// make room, and then the oldest facts that no longer count.
+// Add merges facts into the record, and leaves its earlier copies alone. If the record is too large, its oldest surplus makes room.
 func (r *Record) Add(news ...Fact) {
 	r.Facts = slices.Clone(r.Facts)
 	for _, fact := range news {
@@ -132,23 +131,36 @@ func (r *Record) Add(news ...Fact) {
 		r.Facts[at].Turn = max(own.Turn, fact.Turn)
 	}
 	for len(r.Facts) > MaxFacts || r.keyBytes() > maxKeyFactsBytes {
-		name, _ := r.Name()
-		weight := func(f Fact) int {
-			switch {
-			case len(r.Facts) <= MaxFacts && f.Key == "": // it would free no bytes
-				return 3
-			case f.Kind == FactKey && f.Key == "" && f.Name == "":
-				return 0
-			case f.Kind == FactKey:
-				return 1
-			case f == name || f.Kind != FactName && !f.Ended:
-				return 3
-			}
-			return 2
-		}
-		least := slices.MinFunc(r.Facts, func(a, b Fact) int { return cmp.Or(cmp.Compare(weight(a), weight(b)), cmp.Compare(a.AtMs, b.AtMs)) })
+		least := slices.MinFunc(r.surplus(), func(a, b Fact) int { return cmp.Compare(a.AtMs, b.AtMs) })
 		r.Facts = slices.DeleteFunc(r.Facts, func(f Fact) bool { return f == least })
 	}
+}
+
+// A full record keeps so many ended holds and keys, and has the rest of its room for former names. So no kind displaces another.
+const endedHoldsShare, keysShare = 128, 512
+
+// surplus returns the facts of which the oldest has to leave a record that is too large.
+func (r *Record) surplus() []Fact {
+	where := func(is func(Fact) bool) []Fact {
+		return slices.DeleteFunc(slices.Clone(r.Facts), func(f Fact) bool { return !is(f) })
+	}
+	if len(r.Facts) <= MaxFacts {
+		return where(func(f Fact) bool { return f.Key != "" })
+	}
+	if holds := where(func(f Fact) bool { return f.Ended && f.Kind != FactName && f.Kind != FactKey }); len(holds) > endedHoldsShare {
+		return holds
+	}
+	if keys := where(func(f Fact) bool { return f.Kind == FactKey }); len(keys) > keysShare {
+		if revoked := where(func(f Fact) bool { return f.Kind == FactKey && f.Key == "" && f.Name == "" }); len(revoked) > 0 {
+			return revoked
+		}
+		return keys
+	}
+	name, _ := r.Name()
+	if former := where(func(f Fact) bool { return f.Kind == FactName && f != name }); len(former) > 0 {
+		return former
+	}
+	return where(func(f Fact) bool { return f != name })
 }
 
 func (r *Record) keyBytes() (bytes int) {

@@ -52,6 +52,34 @@ func TestRecord_KeepsItsNameAndItsHoldsWhenItIsFull(t *testing.T) {
 	}
 }
 
+func TestRecord_LetsNoKindOfFactDisplaceAnother(t *testing.T) {
+	kinds := []func(n int) Fact{
+		func(n int) Fact { return Fact{Kind: FactSuspension, ID: routeOf('h', fmt.Sprint(n)), Ended: true} },
+		func(n int) Fact { return Fact{Kind: FactKey, ID: RouteOfKey(fmt.Sprint(n)), Key: "works"} },
+		func(n int) Fact { return Fact{Kind: FactName, ID: RouteOfName(fmt.Sprint(n)), Name: fmt.Sprint(n)} },
+	}
+	for frequent := range kinds {
+		var record Record
+		var wanted []Fact
+		for n := range 2 * MaxFacts {
+			kind := frequent
+			if n < 300 || n >= 2*MaxFacts-len(kinds) { // the oldest and the newest facts are of all kinds
+				kind = n % len(kinds)
+			}
+			fact := kinds[kind](n)
+			fact.AtMs = int64(n)
+			if record.Add(fact); kind != frequent || n >= 2*MaxFacts-100 {
+				wanted = append(wanted, fact)
+			}
+		}
+		for _, fact := range wanted {
+			if !slices.Contains(record.Facts, fact) {
+				t.Fatalf("many facts like %+v have displaced %+v", kinds[frequent](0), fact)
+			}
+		}
+	}
+}
+
 func TestRecord_HoldsItsNewestKeysHoweverLargeTheyAre(t *testing.T) {
 	databases := make([]string, MaxBoundDatabases)
 	for i := range databases {
