@@ -253,7 +253,7 @@ func TestMemory_DecodesNothingThatIsRefused(t *testing.T) {
 				_ = call(t.Context(), memory.Memory{Database: probe{r, func() func(int64) error { return pace }}, Scope: "u", Marks: true, Size: func(any) int { return 100 }})
 				return read("/gc/heap/allocs:bytes")[0].Value.Uint64() - before
 			}
-			if allocated() > 3*allowed && allocated() > 3*allowed { // the node's own flushes share the heap
+			if first := allocated(); first > 3*allowed && allocated() > 3*allowed { // the node's own flushes share the heap
 				t.Errorf("%s has decoded the list in %s", name, property)
 			}
 		}
