@@ -63,10 +63,10 @@ func (m *Monitor) RoomBytes(tenant tenancy.ID) uint64 {
 // what a voter's disk can take.
 //
 // storedBytes is what the tenant has already, or 0 for a write that frees more than it adds. The tenant leaves half as much of the room
-// untouched, up to sparedBytes. A share of the room alone would not do, since the tenant could take that share again and again.
+// untouched, up to sparedBytes and the size of the reserve. A share of the room alone would not do, since the tenant could take that share again and again.
 func (m *Monitor) ClaimRoom(tenant tenancy.ID, sizeBytes, storedBytes uint64) error {
 	room, node := m.measuredRoom()
-	room = less(room, min(storedBytes/2, sparedBytes))
+	room = less(room, min(storedBytes/2, sparedBytes, m.reserveBytes()))
 	c := &m.claims
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -137,9 +137,14 @@ func (m *Monitor) roomOf(member *Member) uint64 {
 	case !member.Disk.Short(): // a write that made it short would get the writes of all other tenants refused
 		return less(member.DiskFree, member.DiskNeeded)
 	}
-	reserveBytes := member.DiskNeeded // members do not report their reserve, which is at most that
-	if disk, measured := m.config.Disk.(interface{ SizeBytes() uint64 }); measured {
-		reserveBytes = min(reserveBytes, disk.SizeBytes())
-	}
+	reserveBytes := min(member.DiskNeeded, m.reserveBytes()) // members do not report their reserve, which is at most what they need
 	return member.DiskFree - min(member.DiskFree, member.DiskNeeded-reserveBytes/2)
+}
+
+// reserveBytes returns the size of this node's reserve, or the largest number if that is unknown.
+func (m *Monitor) reserveBytes() uint64 {
+	if disk, measured := m.config.Disk.(interface{ SizeBytes() uint64 }); measured {
+		return disk.SizeBytes()
+	}
+	return math.MaxUint64
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/apitest"
 	"github.com/hivellm/nexus/api/types"
+	"github.com/hivellm/nexus/cmd/nexus/config"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/raft/reserve"
 	"github.com/hivellm/nexus/tenancy"
@@ -288,6 +289,8 @@ func TestBounds_ALargeTenantLeavesTheLastRoomToSmallOnes(t *testing.T) {
 		expect(large.T, "a small write of the large tenant", large.query(0, large.key, documents(1, 100)), apierror.Overloaded)
 		small.run(documents(1, 100_000))
 		large.run("MATCH (d:Document) WITH d LIMIT 60 DELETE d", documents(1, 100))
+	}, func(o *apitest.Options) {
+		o.Settings = func(_ string, c *config.Config) { c.DiskReserve = 32 << 20 }
 	})
 }
 
