@@ -17,8 +17,8 @@ type History struct {
 	Root string
 	// Term is the Raft term of the fork. Writes since then have later ones.
 	Term uint64
-	// OutdatedTerm is the Term of the last restore, or 0. A backup has the writes up to that term, and later ones may exist nowhere else.
-	// A recovery does not count, because the recovered disk may have writes that the cluster which replaced it has never seen.
+	// OutdatedTerm is the Term of the first fork if that was a restore, and otherwise 0. If a tenant has moved away, the move has carried
+	// the writes up to that term. Later writes may have gone to an outdated copy, and a recovered disk may have writes that no move has seen.
 	OutdatedTerm uint64
 	// FirstTenant and FirstEpoch are above the tenant numbers and the epochs of moves that the lost history has given out.
 	FirstTenant, FirstEpoch uint64
@@ -45,8 +45,17 @@ func (h History) precedesAtAnyFork(earlier, later tenancy.ID) bool {
 		slices.ContainsFunc(h.EarlierFirstTenants[:], func(first uint64) bool { return History{FirstTenant: first}.Precedes(earlier, later) })
 }
 
-// A fork skips leastSkipped tenant numbers, and one for each skipEveryMs since the state was saved. Cells may have those tenants.
-const leastSkipped, skipEveryMs, mostSkipped = 10_000, 10, 1 << 38
+// skippedWithoutClock is how many tenant numbers a fork skips if the clock is behind them.
+const skippedWithoutClock = 10_000
+
+// firstTenantAfterFork returns the Unix time in milliseconds. Cells and tokens may still have the ids that a lost history has given out,
+// also one that began with another restore. No cluster creates a tenant in every millisecond, so all of those ids are lower.
+func firstTenantAfterFork(next uint64, nowMs int64) uint64 {
+	if uint64(nowMs) > next {
+		return uint64(nowMs)
+	}
+	return next + skippedWithoutClock
+}
 
 const forkFields = 4
 
@@ -73,16 +82,15 @@ func (h *History) fields(f *fields.Codec) {
 func (b *clusterBatch) beginHistory(nowMs int64, fromBackup bool) {
 	clock, h := &b.state.clock, &b.state.cluster.history
 	if nowMs > 0 && b.state.cells.Self <= tenancy.HomeCell {
-		next := clock.nextTenant + leastSkipped + uint64(min(max(0, nowMs-clock.settledMs())/skipEveryMs, mostSkipped))
-		clock.nextTenant = next/1000*1000 + 1001
+		clock.nextTenant = firstTenantAfterFork(clock.nextTenant, nowMs)
+	}
+	if fromBackup && h.Term == 0 && b.state.cluster.epoch == 0 {
+		h.OutdatedTerm = b.term
 	}
 	copy(h.EarlierFirstTenants[1:], h.EarlierFirstTenants[:])
 	h.EarlierFirstTenants[0] = h.FirstTenant
 	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
 	b.records.System().Set(store.Cluster, forkSuffix, encodeSystemRecord(forkFields, h.fields))
-	if fromBackup {
-		h.OutdatedTerm = h.Term
-	}
 	b.records.System().Set(store.Cluster, earlierForksSuffix, encodeSystemRecord(1+earlierForks, h.earlierFields))
 }
 

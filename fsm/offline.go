@@ -110,7 +110,7 @@ type Fork struct {
 	// Lost lists the ids of the nodes to remove from the cluster permanently.
 	Lost      []string
 	Withdrawn Withdrawals
-	// NowMs is the Unix time, by which tenant numbers are skipped; 0 skips none.
+	// NowMs is the Unix time, at which tenant numbers continue; 0 skips none.
 	NowMs int64
 	// Standalone says that the result has no peer port, and so is no cell.
 	Standalone bool

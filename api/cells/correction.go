@@ -9,8 +9,8 @@ import "github.com/hivellm/nexus/tenancy"
 // So the cell compares epochs, which grow with each change of a tenant's owner, and keeps these invariants:
 //
 //   - Once all cells reach the home, at most one serves the tenant.
-//   - A copy is deleted only if it was never written, or if a backup has all its writes and the tenant has only moved since. Any other
-//     copy that loses is fenced, and the operator decides. That includes a copy on a recovered disk, which no backup need have.
+//   - A copy is deleted only if it was never written, or if the tenant has only moved, and has taken all its writes along. Any other
+//     copy that loses is fenced, and the operator decides. That includes a copy on a recovered disk, and one written since any restore.
 //   - An older epoch in the directory never moves a tenant. The cell's next publication corrects the directory instead.
 //
 // An example: east is backed up while it owns a tenant at epoch 3. The tenant moves to west, at epoch 4, and then east is restored.
