@@ -70,7 +70,7 @@ type touchedIDs struct {
 // idList is a list of ids. Ids from fresh on are new in this mutation and are in the list since their creation.
 type idList struct {
 	ids     []uint64
-	seen    map[uint64]struct{} // looked up only
+	seen    map[uint64]uint64 // a bit for each id below fresh in the list, 64 to a word, since a bulk write touches neighbours
 	fresh   uint64
 	top     uint64 // above every id created in this mutation
 	doubled bool   // an id may be in the list twice
@@ -86,13 +86,14 @@ func (l *idList) add(id uint64, created bool) bool {
 	case id >= l.fresh:
 		return false
 	default:
-		if _, found := l.seen[id]; found {
+		word := l.seen[id/64]
+		if word>>(id%64)&1 != 0 {
 			return false
 		}
 		if l.seen == nil {
-			l.seen = map[uint64]struct{}{}
+			l.seen = map[uint64]uint64{}
 		}
-		l.seen[id] = struct{}{}
+		l.seen[id/64] = word | 1<<(id%64)
 	}
 	l.ids = append(doubled(l.ids, 1), id)
 	return true
