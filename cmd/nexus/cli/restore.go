@@ -30,6 +30,8 @@ type sourceOptions struct {
 	s3                                      s3Options
 	// tellLoss makes withImage say what the source may lack.
 	tellLoss bool
+	// loadsDatabases is restore.Source.LoadsDatabases.
+	loadsDatabases bool
 }
 
 func (o *sourceOptions) addFlags(command *cobra.Command) {
@@ -48,6 +50,7 @@ func (o *sourceOptions) addFlags(command *cobra.Command) {
 func (p backupCommands) withImage(ctx context.Context, o *sourceOptions, use func(*restore.Image) error) (err error) {
 	progress := p.progress("records")
 	source := restore.Source{Path: o.path, Input: p.in, Archive: o.archive, ClusterID: o.clusterID, SkipEntries: indexesOf(o.skip), Progress: progress.update}
+	source.LoadsDatabases = o.loadsDatabases
 	if source.Vault, err = openVault(o.secretFile, nil, o.s3); err != nil {
 		return err
 	}

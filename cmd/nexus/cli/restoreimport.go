@@ -116,6 +116,7 @@ func (p backupCommands) importTenant(ctx context.Context, from *sourceOptions, o
 	if err := t.findTarget(ctx, cluster.InCell(""), o.into); err != nil {
 		return err
 	}
+	from.loadsDatabases = true
 	return p.withImage(ctx, from, func(image *restore.Image) error {
 		t.Image = image
 		byName, err := t.choose(o.tenant)

@@ -34,6 +34,8 @@ type Source struct {
 	Index uint64
 	// SkipEntries are those that the cluster skipped (R34).
 	SkipEntries []uint64
+	// LoadsDatabases says that the caller loads each database that it uses. A load compares a database with its digest, so Open does not.
+	LoadsDatabases bool
 	// Progress is told how many records were read.
 	Progress func(done, all uint64)
 }
@@ -82,7 +84,10 @@ func Open(ctx context.Context, source Source, work string) (*Image, error) {
 			err = i.replayArchive(ctx, source, archive)
 		}
 		i.Age = max(0, now.Sub(i.Time))
-		return err
+		if err != nil || source.LoadsDatabases && !i.Lost() {
+			return err
+		}
+		return i.Recount(ctx)
 	})
 }
 
@@ -94,10 +99,7 @@ func build(ctx context.Context, work string, skip []uint64, fill func(*Image) er
 	i := &Image{supervisor: SupervisorFrom(ctx)}
 	i.supervisor.Temporary(dir)
 	i.config = fsm.Config{Dir: dir, SkipEntries: skip, MemoryBudgetBytes: imageBudgetBytes, Store: i.supervisor.StoreOptions(filepath.Dir(dir))}
-	if err = fill(i); err == nil {
-		err = i.Recount(ctx)
-	}
-	if err == nil { // from now on whole databases are loaded on request
+	if err = fill(i); err == nil { // from now on whole databases are loaded on request
 		i.config.MemoryBudgetBytes = 0
 		if err = i.Offline.Close(); err == nil {
 			i.Offline, err = fsm.OpenOffline(i.config)

@@ -55,7 +55,12 @@ func (s *Survivor) Recover(ctx context.Context, skip []uint64, record func() err
 }
 
 func (s *Survivor) prepare(ctx context.Context, staged string, skip []uint64) (err error) {
-	image, err := build(ctx, staged, skip, func(i *Image) error { return s.copyTo(ctx, i) })
+	image, err := build(ctx, staged, skip, func(i *Image) error {
+		if err := s.copyTo(ctx, i); err != nil {
+			return err
+		}
+		return i.Recount(ctx)
+	})
 	if err != nil {
 		return err
 	}
