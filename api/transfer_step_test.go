@@ -36,7 +36,8 @@ func FuzzApply(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if err, meta := graph.CheckChanges(draft.Changes()), draft.Graph().Meta(); err != nil || meta.Nodes != receipt.Nodes || meta.Relationships != receipt.Relationships {
+		_, err = graph.Apply(graph.Input{Graph: graph.Empty(), Changes: draft.Changes()})
+		if meta := draft.Graph().Meta(); err != nil || meta.Nodes != receipt.Nodes || meta.Relationships != receipt.Relationships {
 			t.Fatalf("%v: the receipt is %+v, the graph %+v", err, receipt, meta)
 		}
 	})

@@ -10,13 +10,15 @@ import (
 // Copy splits a version into changes that recreate it in an empty database with the same ids: first indexes and
 // constraints, then nodes, then relationships, each in the order of their ids, then whatever makes later ids
 // start above all that were ever used, and finally the state records. The pieces depend only on the version and the limits, so an interrupted copy can be resumed by
-// comparing digests. A Copy keeps what it has copied in memory. Only one goroutine may use it.
+// comparing digests. Only one goroutine may use it.
 type Copy struct {
 	source *Graph
-	made   *Graph // the database after all pieces so far
-	limits DraftLimits
-	pause  func() error
-	phases []copyPhase // the remaining phases
+	// made has the Meta, schema and state of the database after all pieces so far. Of its entities it has only the wide ones.
+	made     *Graph
+	entities *entityCounter
+	limits   DraftLimits
+	pause    func() error
+	phases   []copyPhase // the remaining phases
 	// pending are the operations that complete a wide entity (copywide.go). They come before the next item of a phase.
 	pending []copyWrite
 	labels  *labelOrder
@@ -35,6 +37,7 @@ func NewCopy(source *Graph, limits DraftLimits, pause func() error) *Copy {
 	limits.MaxBytes = cmp.Or(limits.MaxBytes, DefaultMaxBytes)
 	c := &Copy{source: source.Untracked(), made: Empty(), limits: limits, pause: pause}
 	c.labels = newLabelOrder(c.source)
+	c.entities = newEntityCounter(c.source)
 	c.phases = []copyPhase{c.schema(), c.nodes(), c.relationships(), c.lastIDs(), c.state()}
 	if c.requiresTooMuch() { // no piece could create such a relationship under its constraints
 		c.phases = []copyPhase{c.nodes(), c.relationships(), c.schema(), c.lastIDs(), c.state()}
@@ -42,17 +45,16 @@ func NewCopy(source *Graph, limits DraftLimits, pause func() error) *Copy {
 	return c
 }
 
-// Made returns the Meta of a database that has applied all pieces so far.
+// Made returns the Meta of a database that has applied all pieces so far. Its size is an estimate, since names get other ids there.
 func (c *Copy) Made() Meta { return c.made.Meta() }
 
 // Next returns the next piece, or one without operations when everything is copied. If the values of an entity do not
 // fit into half a piece, the error may be a *LimitError.
-func (c *Copy) Next() (Changes, error) { return c.NextOn(c.made, math.MaxInt) }
+func (c *Copy) Next() (Changes, error) { return c.NextUpTo(math.MaxInt) }
 
-// NextOn is Next for a caller that has the target in memory, with all pieces so far. The Copy then needs no graph of its own. The
-// piece ends with the item that brings it to enoughBytes.
-func (c *Copy) NextOn(target *Graph, enoughBytes int) (Changes, error) {
-	draft := NewDraft(target, VersionID{Term: 1, Sequence: target.Stamp().Sequence + 1}, c.limits)
+// NextUpTo is Next for a piece that ends with the item that brings it to enoughBytes.
+func (c *Copy) NextUpTo(enoughBytes int) (Changes, error) {
+	draft := NewDraft(c.made, VersionID{Term: 1, Sequence: c.made.Stamp().Sequence + 1}, c.limits)
 	draft.m.copies = true
 	draft.OnLongWork(c.pause)
 	for len(c.phases) > 0 && draft.Bytes() < enoughBytes {
@@ -144,11 +146,7 @@ func (c *Copy) nodes() copyPhase {
 			return true, d.raiseIDs(uint64(id), 0, 0)
 		}
 		labels := LabelsInOrder(c.source, id)
-		err := c.labels.write(d, labels, id, func(d *Draft) error {
-			d.UseIDs(uint64(id), 0)
-			_, err := d.CreateNode(labels, c.source.NodeProperties(id))
-			return err
-		})
+		err := c.labels.write(d, labels, id, func(d *Draft) error { return c.entities.recordNode(d, id, labels) })
 		if tooWide(d, err) {
 			err = c.createWideNode(d, id)
 		}
@@ -172,8 +170,7 @@ func (c *Copy) relationships() copyPhase {
 			return true, d.raiseIDs(0, uint64(id), 0)
 		}
 		r, _ := c.source.Relationship(id)
-		d.UseIDs(0, uint64(id))
-		_, err := d.CreateRelationship(c.source.TypeName(r.Type), r.Start, r.End, c.source.RelationshipProperties(id))
+		err := c.entities.recordRelationship(d, id, r)
 		if tooWide(d, err) {
 			err = c.createWideRelationship(d, id, r)
 		}

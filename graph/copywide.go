@@ -77,6 +77,7 @@ func setProperties(code byte, id uint64, properties *value.Map) copyWrite {
 // createWideNode adds the labels last, so that no constraint covers the node before it has all its properties.
 func (c *Copy) createWideNode(d *Draft, id NodeID) error {
 	first, rest := c.splitProperties(NodeEntity, uint64(id), c.source.NodeProperties(id), nil)
+	d.UseIDs(uint64(id), 0)
 	if _, err := d.CreateNode(nil, first); err != nil {
 		return err
 	}
@@ -93,6 +94,12 @@ func (c *Copy) createWideNode(d *Draft, id NodeID) error {
 func (c *Copy) createWideRelationship(d *Draft, id RelationshipID, r Relationship) error {
 	typ := c.source.TypeName(r.Type)
 	first, rest := c.splitProperties(RelationshipEntity, uint64(id), c.source.RelationshipProperties(id), c.requiredKeys()[typ])
+	for _, end := range []NodeID{r.Start, r.End} {
+		if !d.m.g.hasNode(end) { // Meta counts it already, so an empty node can stand for it
+			d.m.g.putNode(end, appendNodeRecord(nil, nil, nil))
+		}
+	}
+	d.UseIDs(0, uint64(id))
 	if _, err := d.CreateRelationship(typ, r.Start, r.End, first); err != nil {
 		return err
 	}

@@ -54,6 +54,8 @@ type Draft struct {
 	written  *writtenIDs // nil unless the draft rebases without a read set
 	guards   ruleGuards
 	copied   bool // it has replayed a copy
+	// counter is set while a Copy records an operation that is counted instead of applied.
+	counter *entityCounter
 
 	op      op      // scratch
 	values  []byte  // scratch: the encoded properties of op
@@ -279,7 +281,7 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 		d.frozen, d.begun, d.m.g.namesUsed = nil, nil, false
 		d.m.search.base = d.origin
 		d.m.search.interrupted = nil
-		changed, err = d.m.apply(&d.table, o)
+		changed, err = d.apply(o)
 		d.m.endStep(began)
 		d.m.watch.unhashedNames += len(o.names) + len(o.properties)
 	}
@@ -298,6 +300,14 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	}
 	d.count++
 	return changed, d.m.search.interrupted
+}
+
+func (d *Draft) apply(o *op) (changed int, err error) {
+	if d.counter != nil {
+		d.counter.count(&d.m.g.meta, o)
+		return 1, nil
+	}
+	return d.m.apply(&d.table, o)
 }
 
 // withRoomFor is doubled for the bytes of operations, up to the size of a command.

@@ -85,3 +85,26 @@ func (d *Draft) CreateIndexOfVersion(version int64, x IndexDefinition) (IndexDef
 
 // AnalyzerVersion returns the version of a full-text index's analyser.
 func (d *IndexDefinition) AnalyzerVersion() int64 { return d.analyzerVersion }
+
+// CheckChanges checks that changes can be decoded completely and have the number of operations that they declare.
+func CheckChanges(c Changes) error {
+	r, err := readOps(c)
+	if err != nil {
+		return err
+	}
+	n := 0
+	for {
+		o, err := r.next()
+		if err != nil {
+			return err
+		}
+		if o == nil {
+			break
+		}
+		n++
+	}
+	if n != c.Count {
+		return malformed("%d operations instead of %d", n, c.Count)
+	}
+	return nil
+}

@@ -239,29 +239,6 @@ func (r *opReader) propertyList(n int) {
 	}
 }
 
-// CheckChanges checks that changes can be decoded completely and have the number of operations that they declare.
-func CheckChanges(c Changes) error {
-	r, err := readOps(c)
-	if err != nil {
-		return err
-	}
-	n := 0
-	for {
-		o, err := r.next()
-		if err != nil {
-			return err
-		}
-		if o == nil {
-			break
-		}
-		n++
-	}
-	if n != c.Count {
-		return malformed("%d operations instead of %d", n, c.Count)
-	}
-	return nil
-}
-
 // isPlain reports whether a value has one of the most common kinds, which can always be stored.
 func isPlain(v value.Value) bool {
 	switch v.Kind() {

@@ -235,22 +235,16 @@ func (c *copying) copyPause(ctx context.Context) error {
 	return err
 }
 
-// writePiece writes the next piece, and reports whether there was one. Only this copy writes to the target, so the version on which
-// it makes the piece is the one that the write queue has.
-func (c *copying) writePiece(ctx context.Context, pieces *graph.Copy) (bool, error) {
-	target, err := c.Machine.Writable(ctx, c.target.Tenant, c.target.Database, graph.NeedConstraints)
-	if err != nil {
-		return false, err
-	}
+// writePiece writes the next piece, and reports whether there was one.
+func (c *copying) writePiece(ctx context.Context, pieces *graph.Copy) (more bool, err error) {
 	began := time.Now()
 	owner := running.Owner{Tenant: c.target.Tenant, Job: "copy", Database: c.order.Name}
 	c.load = c.Running.Load(ctx, owner)
 	var changes graph.Changes
 	if err = c.load.Pace(); err == nil {
-		changes, err = pieces.NextOn(target.Graph, pieceBytes)
+		changes, err = pieces.NextUpTo(pieceBytes)
 	}
 	c.load.Release()
-	target.Release()
 	if err != nil || changes.Count == 0 {
 		return false, err
 	}

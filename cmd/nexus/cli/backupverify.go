@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -46,26 +45,32 @@ func (p backupCommands) verifyImage(ctx context.Context, image *restore.Image) e
 		"databases", []string{"tenant_id", "tenant", "database", "nodes", "relationships", "digest"})
 }
 
-// verifyCopy loads a database and sends it to a target that keeps nothing.
+// verifyCopy loads a database and copies it in memory, as the import of its tenant would copy it into a cluster.
 func verifyCopy(ctx context.Context, image *restore.Image, tenant tenancy.ID, database tenancy.DatabaseID) (graph.Meta, error) {
 	g, err := image.LoadOnce(tenant, database)
 	if err != nil {
 		return graph.Meta{}, err
 	}
-	report, err := restore.CopyDatabase(ctx, g, decodingTarget{}, func(_, _ uint64) {})
+	report, err := restore.CopyDatabase(ctx, g, &memoryTarget{graph.Empty()}, func(_, _ uint64) {})
 	return report.Source, err
 }
 
-// decodingTarget only decodes pieces. Their sender has applied each to a copy of its own, with all constraints, to get its digest.
-type decodingTarget struct{}
+// memoryTarget applies the pieces of a copy with all constraints.
+type memoryTarget struct{ version *graph.Graph }
 
 // Send implements restore.CopyTarget.
-func (decodingTarget) Send(ctx context.Context, encoded []byte) (state restore.CopyState, err error) {
-	piece := &restores.ImportPiece{}
+func (t *memoryTarget) Send(ctx context.Context, encoded []byte) (restore.CopyState, error) {
 	if encoded != nil {
-		if piece, err = restores.DecodeImportPiece(encoded); err != nil {
-			return state, err
+		piece, err := restores.DecodeImportPiece(encoded)
+		if err != nil {
+			return restore.CopyState{}, err
 		}
+		draft := graph.NewDraft(t.version, graph.VersionID{Term: 1, Sequence: t.version.Stamp().Sequence + 1}, restore.PieceLimits)
+		draft.OnLongWork(ctx.Err)
+		if err := draft.ReplayCopy(piece.Changes); err != nil {
+			return restore.CopyState{}, err
+		}
+		t.version = draft.Graph()
 	}
-	return restore.CopyState{Digest: piece.After.String()}, cmp.Or(context.Cause(ctx), graph.CheckChanges(piece.Changes))
+	return restore.CopyState{Digest: t.version.Meta().Digest.String()}, context.Cause(ctx)
 }

@@ -43,6 +43,9 @@ func (u *UnknownOutcome) Error() string { return u.Cause.Error() }
 // Unwrap returns the cause.
 func (u *UnknownOutcome) Unwrap() error { return u.Cause }
 
+// PieceLimits are the limits of one piece, which a node writes as one command.
+var PieceLimits = graph.DraftLimits{MaxOperations: writequeue.MaxOperations, MaxBytes: writequeue.MaxCommandBytes}
+
 // sendAttempts and sendPause bound the retries of a piece with an unknown outcome.
 const (
 	sendAttempts = 10
@@ -66,7 +69,7 @@ var ErrCopyDiffers = errors.New("the target has data that is not from this sourc
 
 // remainder returns a copy without the pieces that lead to a digest, and their number.
 func remainder(ctx context.Context, source *graph.Graph, digest string) (*graph.Copy, int, error) {
-	pieces := graph.NewCopy(source, graph.DraftLimits{MaxOperations: writequeue.MaxOperations, MaxBytes: writequeue.MaxCommandBytes}, ctx.Err)
+	pieces := graph.NewCopy(source, PieceLimits, ctx.Err)
 	skipped, err := skip(ctx, pieces, digest)
 	return pieces, skipped, err
 }
