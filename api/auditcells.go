@@ -30,7 +30,8 @@ func (s AuditTrail) collectAudit(ctx context.Context, request auditRequest, enco
 			silent = append(silent, cell)
 			continue
 		}
-		all.Answers, all.lost = append(all.Answers, theirs.Answers...), append(all.lost, theirs.lost...)
+		all.Answers = append(all.Answers, theirs.Answers...)
+		all.lost = append(all.lost, theirs.lost...)
 		for _, node := range theirs.Missing {
 			silent = append(silent, cell+", node "+node)
 		}
@@ -44,10 +45,13 @@ func (s AuditTrail) collectAudit(ctx context.Context, request auditRequest, enco
 func (s AuditTrail) collectOwnAudit(ctx context.Context, request auditRequest, encoded []byte) (own auditAnswers) {
 	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(ctx, request) })
 	for _, a := range answers {
-		own.Answers, a.inherited = append(own.Answers, a.inherited...), nil
+		own.Answers = append(own.Answers, a.inherited...)
+		a.inherited = nil
 		own.Answers = append(own.Answers, a)
 	}
-	if own.Answers, own.Missing = distinctChains(own.Answers), missing; len(missing) == 0 { // a silent node may have the others
+	own.Answers = distinctChains(own.Answers)
+	own.Missing = missing
+	if len(missing) == 0 { // a silent node may have the others
 		own.lost = s.lostChains(own.Answers)
 	}
 	return own

@@ -56,7 +56,8 @@ func (s *authFailures) ownRecord(now time.Time) bool {
 	if second := now.Unix(); second != s.second {
 		s.second, s.count = second, 0
 	}
-	if s.count++; s.count <= authFailuresPerSecond {
+	s.count++
+	if s.count <= authFailuresPerSecond {
 		return true
 	}
 	s.dropped++

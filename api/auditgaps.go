@@ -35,7 +35,8 @@ func distinctChains(answers []auditAnswer) []auditAnswer {
 
 // lostChains compares the answers of all of this cluster's nodes with what the replicated log knows of chains.
 func (s AuditTrail) lostChains(answers []auditAnswer) (lost []AuditGap) {
-	held, known := map[string]auditSpan{}, map[string]bool{}
+	held := map[string]auditSpan{}
+	known := map[string]bool{}
 	for _, a := range answers {
 		held[a.NodeID] = a.kept
 	}

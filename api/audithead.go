@@ -74,7 +74,8 @@ func (s AuditTrail) noteHeadsOnce(ctx context.Context) error {
 	note := func(nodeID string, seq uint64, hexHash string) {
 		if hash, err := hex.DecodeString(hexHash); seq > known[nodeID] && err == nil && len(hash) == len(command.AuditHash{}) {
 			heads = slices.DeleteFunc(heads, func(h command.AuditHead) bool { return h.NodeID == nodeID })
-			heads, known[nodeID] = append(heads, command.AuditHead{NodeID: nodeID, Seq: seq, Hash: command.AuditHash(hash)}), seq
+			heads = append(heads, command.AuditHead{NodeID: nodeID, Seq: seq, Hash: command.AuditHash(hash)})
+			known[nodeID] = seq
 		}
 	}
 	for _, a := range answers {
@@ -131,7 +132,8 @@ func (s AuditTrail) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[st
 		return nil, s.Explain(fmt.Errorf("encode a request for audit records: %w", err))
 	}
 	answers, missing := members.Everyone(ctx, s.node, methodAudit, encoded, func(context.Context) (auditAnswer, error) { return s.readAudit(ctx, request) })
-	heirs, longest := map[string]string{}, map[string]uint64{}
+	heirs := map[string]string{}
+	longest := map[string]uint64{}
 	if len(missing) > 0 {
 		return heirs, nil
 	}
@@ -141,7 +143,8 @@ func (s AuditTrail) AuditHeirs(ctx context.Context, p tenancy.Principal) (map[st
 	for _, member := range answers {
 		for _, chain := range member.inherited {
 			if chain.kept.Last > longest[chain.NodeID] {
-				heirs[chain.NodeID], longest[chain.NodeID] = member.NodeID, chain.kept.Last
+				heirs[chain.NodeID] = member.NodeID
+				longest[chain.NodeID] = chain.kept.Last
 			}
 		}
 	}

@@ -62,7 +62,8 @@ func (s AuditTrail) Audit(ctx context.Context, p tenancy.Principal, q AuditQuery
 	if err := s.Allow(p, tenancy.PermissionAuditRead); err != nil {
 		return AuditPage{}, err
 	}
-	q.Tenant, q.TenantName = p.Tenant().String(), ""
+	q.Tenant = p.Tenant().String()
+	q.TenantName = ""
 	return s.auditPage(ctx, q, true)
 }
 
@@ -183,7 +184,8 @@ func (s AuditTrail) readAudit(ctx context.Context, q auditRequest) (auditAnswer,
 	if s.audit == nil {
 		return auditAnswer{NodeID: s.node.Self().ID}, nil
 	}
-	filter, load := s.auditFilter(q), s.auditLoad(ctx, q)
+	filter := s.auditFilter(q)
+	load := s.auditLoad(ctx, q)
 	defer load.Release()
 	if err := load.Grow(auditEntryBytes * int64(min(q.Limit, maxAuditPage))); err != nil {
 		return auditAnswer{}, err

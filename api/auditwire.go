@@ -82,7 +82,8 @@ func (e *auditExtender) EncodeMsgpack(encoder *msgpack.Encoder) error {
 			if entry.Action != "" {
 				more.Acts = append(more.Acts, auditAct{Answer: at, Entry: i, Action: entry.Action, TenantName: entry.TenantName, Changes: entry.Changes})
 			}
-			more.Databases, more.TraceIDs = append(more.Databases, entry.Database), append(more.TraceIDs, entry.TraceID)
+			more.Databases = append(more.Databases, entry.Database)
+			more.TraceIDs = append(more.TraceIDs, entry.TraceID)
 		}
 		for _, inherited := range answer.inherited {
 			encoded, err := peer.Marshal(&inherited)
@@ -109,10 +110,12 @@ func (e *auditExtender) DecodeMsgpack(decoder *msgpack.Decoder) error {
 			answer.kept = more.Kept[at]
 		}
 		for i := range min(len(answer.Page.Entries), len(more.Databases)) {
-			answer.Page.Entries[i].Database, more.Databases = more.Databases[0], more.Databases[1:]
+			answer.Page.Entries[i].Database = more.Databases[0]
+			more.Databases = more.Databases[1:]
 		}
 		for i := range min(len(answer.Page.Entries), len(more.TraceIDs)) {
-			answer.Page.Entries[i].TraceID, more.TraceIDs = more.TraceIDs[0], more.TraceIDs[1:]
+			answer.Page.Entries[i].TraceID = more.TraceIDs[0]
+			more.TraceIDs = more.TraceIDs[1:]
 		}
 		for ; len(more.Inherited) > 0; more.Inherited = more.Inherited[1:] {
 			var inherited auditAnswer
@@ -127,7 +130,9 @@ func (e *auditExtender) DecodeMsgpack(decoder *msgpack.Decoder) error {
 			return errors.New("an action belongs to no record of the answer")
 		}
 		entry := &e.answers[act.Answer].Page.Entries[act.Entry]
-		entry.Action, entry.TenantName, entry.Changes = act.Action, act.TenantName, act.Changes
+		entry.Action = act.Action
+		entry.TenantName = act.TenantName
+		entry.Changes = act.Changes
 	}
 	if e.lost != nil {
 		*e.lost = more.Lost

@@ -62,7 +62,8 @@ func (b *backupStream) Write(chunk []byte) (int, error) {
 		return 0, err
 	}
 	if applied := s.machine.Applied(); applied != b.applied || s.Requests() > 1 {
-		b.applied, b.busyAt = applied, time.Now()
+		b.applied = applied
+		b.busyAt = time.Now()
 	}
 	if time.Since(b.busyAt) < busyFor {
 		b.throttle.Offer()

@@ -39,7 +39,8 @@ func (s Metrics) cellFigures() []Figure {
 	if !s.cells.Router.Active() {
 		return nil
 	}
-	counts, own := s.cells.Counts(), s.machine.Registry().Cells()
+	counts := s.cells.Counts()
+	own := s.machine.Registry().Cells()
 	return []Figure{
 		{Name: "nexus_cell_moving_tenants", Help: "Tenants that arrive in this cell or leave it.", Value: float64(len(own.Moving()))},
 		{Name: "nexus_cell_unconfirmed", Help: "1 while a restored cell serves no tenant.", Value: oneIf(own.Unconfirmed)},

@@ -27,7 +27,8 @@ func (s *Service) RepairTime(ctx context.Context, p tenancy.Principal) (none typ
 }
 
 func (s *Service) repairTime(ctx context.Context, _ tenancy.Principal, _ struct{}) (timeChange, uint64, error) {
-	clocks, before := s.node.CompareClocks(), s.machine.Time()
+	clocks := s.node.CompareClocks()
+	before := s.machine.Time()
 	if !clocks.Agreed {
 		return timeChange{}, 0, &apierror.Error{Code: apierror.Conflict, Detail: "No majority of the voters shows the same time", Hint: "synchronize their clocks first"}
 	}

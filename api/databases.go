@@ -97,7 +97,8 @@ func (s *Service) checkExistence(ctx context.Context, p tenancy.Principal, name 
 	if err := s.leader.CatchUp(ctx); err != nil { // in any case, nothing was done
 		return fmt.Errorf("%w: %w", leader.ErrNone, err)
 	}
-	switch _, err = admission.FindDatabaseFor(s.machine.Registry(), p, name); {
+	_, err = admission.FindDatabaseFor(s.machine.Registry(), p, name)
+	switch {
 	case there:
 		return err
 	case err == nil:

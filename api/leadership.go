@@ -22,7 +22,8 @@ func (s *Service) buildIndexes(ctx context.Context) {
 			return
 		case <-s.machine.Indexer().IndexWork():
 		}
-		background, awaited := exec.Background(), exec.Throttle{}
+		background := exec.Background()
+		awaited := exec.Throttle{}
 		err := s.machine.Indexer().BuildIndexes(func(hurried bool) error {
 			if hurried {
 				awaited.Offer()

@@ -52,7 +52,8 @@ func (a *admitted) fields(f *fields.Codec) {
 
 func (r *roster) lastAdmission(id tenancy.ID) (last admitted) {
 	raw, found, err := r.sys.Read(store.Directory, tenantKeyed(admittedPrefix, id))
-	if r.note(err); found {
+	r.note(err)
+	if found {
 		r.note(decodeSystemRecord(bytes.Clone(raw), 2, last.fields))
 	}
 	return last
@@ -67,7 +68,8 @@ func (d Directory) LastImport(id tenancy.ID) (uint64, error) {
 // that it has none.
 func (r *roster) checkVacant(a *command.Admission) error {
 	id, identity := a.Account.ID, tenancy.IdentityOf(&a.Account)
-	s, other := r.standing(id), r.find(&a.Account)
+	s := r.standing(id)
+	other := r.find(&a.Account)
 	if other.Exists() && other.Tenant != id {
 		return refuseImport("the file's tenant is tenant %s here: --replace gives it the file's data, and --name makes a copy", other.Tenant)
 	}
@@ -123,7 +125,8 @@ func (r *roster) amend(a command.Admission, nowMs int64) (*command.Admission, er
 	keys := make([]tenancy.KeyRecord, 0, len(a.Keys))
 	for _, key := range a.Keys {
 		revoked, final, err := readAnyRevocation(r.sys, tenancy.RouteOfKey(key.ID))
-		if r.note(err); revoked && (final || key.RevokedAtMs == 0) {
+		r.note(err)
+		if revoked && (final || key.RevokedAtMs == 0) {
 			key = key.Revoked(nowMs)
 		}
 		switch holder := r.keyHolder(key.ID); {
@@ -169,13 +172,15 @@ func (b *importBatch) admit(c *command.AdmitTenant) Result {
 	}
 	r := b.roster()
 	a, repeated, err := b.decide(r, c)
-	if b.must(r.err); err != nil {
+	b.must(r.err)
+	if err != nil {
 		return Result{Err: err}
 	}
 	if repeated {
 		record := b.readRecord(a.Account.ID)
 		ended := b.endedKeys(a, record.Keys)
-		a.Facts, a.Ended = record.Facts, ended[:min(len(ended), command.MaxRoutes)]
+		a.Facts = record.Facts
+		a.Ended = ended[:min(len(ended), command.MaxRoutes)]
 		return Result{Value: a}
 	}
 	local := a.Cell == b.state.cells.Self
@@ -194,12 +199,16 @@ func (b *importBatch) admit(c *command.AdmitTenant) Result {
 // decide changes nothing.
 func (b *importBatch) decide(r *roster, c *command.AdmitTenant) (a *command.Admission, repeated bool, err error) {
 	id, wanted := c.Account.ID, c.Admission
-	last, s := r.lastAdmission(id), r.standing(id)
-	switch repeated = last.nonce == c.Nonce; {
+	last := r.lastAdmission(id)
+	s := r.standing(id)
+	repeated = last.nonce == c.Nonce
+	switch {
 	case repeated && (s.State != StatePlaced || s.Epoch != last.epoch):
 		return nil, true, refuseImport("tenant %s was deleted or imported again since this import was admitted", id)
 	case repeated:
-		wanted.Epoch, wanted.KeepsName, wanted.GuardsFormerNames = last.epoch, true, false
+		wanted.Epoch = last.epoch
+		wanted.KeepsName = true
+		wanted.GuardsFormerNames = false
 	case c.Cell != 0 && !b.directory.cellExists(c.Cell):
 		return nil, false, refuseImport("the cell of the import was removed")
 	default:
@@ -226,7 +235,8 @@ func (b *importBatch) record(a *command.Admission) {
 	}
 	var keys []tenancy.Route
 	for i := range a.Keys {
-		if keys = append(keys, tenancy.RouteOfKey(a.Keys[i].ID)); a.Keys[i].RevokedAtMs != 0 {
+		keys = append(keys, tenancy.RouteOfKey(a.Keys[i].ID))
+		if a.Keys[i].RevokedAtMs != 0 {
 			b.directory.addRevocation(RevocationOf(&a.Keys[i]))
 		}
 	}
@@ -271,7 +281,8 @@ func (b *importBatch) endedKeys(a *command.Admission, had []tenancy.Route) []ten
 	if !a.EndsKeys {
 		had = nil
 	}
-	r, kept := b.roster(), map[tenancy.Route]bool{tenancy.RouteOfUser(a.Account.UserID): true}
+	r := b.roster()
+	kept := map[tenancy.Route]bool{tenancy.RouteOfUser(a.Account.UserID): true}
 	for i := range a.Keys {
 		kept[tenancy.RouteOfKey(a.Keys[i].ID)] = true
 	}

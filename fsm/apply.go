@@ -35,7 +35,8 @@ func (m *StateMachine) ApplyBatch(entries []*hraft.Log) (answers []any) {
 		if entry.Index <= b.entry {
 			continue
 		}
-		b.entry, b.term = entry.Index, entry.Term
+		b.entry = entry.Index
+		b.term = entry.Term
 		switch {
 		case entry.Type != hraft.LogCommand:
 		case m.config.skips(entry.Index):

@@ -110,7 +110,8 @@ func (b *moveBatch) addArrivingRecords(c *command.AddArrivingRecords) Result {
 			return Result{Err: ErrKeyExists}
 		} // otherwise release 0.22.0 has given the key to two tenants, and one record of its revocation will do
 	}
-	keys, records := make([]*command.IdempotencyKey, len(c.Outcomes)), make([]*IdempotencyRecord, len(c.Outcomes))
+	keys := make([]*command.IdempotencyKey, len(c.Outcomes))
+	records := make([]*IdempotencyRecord, len(c.Outcomes))
 	for i, o := range c.Outcomes {
 		var err error
 		if keys[i], err = idempotencyKeyNamed(o.Name); err == nil {
@@ -130,8 +131,10 @@ func (b *moveBatch) addArrivingRecords(c *command.AddArrivingRecords) Result {
 	}
 	for i, key := range keys {
 		known, err := getIdempotency(b.records.System().System, c.Tenant, key)
-		if b.must(err); known == nil { // the record gets a full lifetime: the source's order of expiry is not by tenant
-			records[i].Index, records[i].Stamp = b.entry, graph.VersionID{}
+		b.must(err)
+		if known == nil { // the record gets a full lifetime: the source's order of expiry is not by tenant
+			records[i].Index = b.entry
+			records[i].Stamp = graph.VersionID{}
 			b.idempotency.put(t, &command.GraphWrite{Header: c.Header, Tenant: c.Tenant, Idempotency: key}, *records[i])
 		}
 	}
@@ -195,7 +198,8 @@ func (b *moveBatch) sealArrival(c *command.SealArrival) Result {
 func sealedStates(t *tenant, c *command.SealArrival) ([]command.SealedState, error) {
 	states := make([]command.SealedState, len(t.databases))
 	if c.More != nil {
-		if states = c.More.Databases; len(states) != len(t.databases) {
+		states = c.More.Databases
+		if len(states) != len(t.databases) {
 			return nil, errors.New("the seal lacks the state of a database")
 		}
 	}

@@ -71,7 +71,8 @@ func (b *auditBatch) setHeads(c *command.AuditHeads) Result {
 // have written records until the fork, whatever the heads say. A restore loses all chains, also of nodes that its backup does
 // not know, so one head under the old cluster's name stands for them.
 func (b *auditBatch) noteLoss(f Fork) {
-	nowMs, heads := max(f.NowMs, b.state.clock.logTimeMs), slices.Clone(b.state.audit.heads)
+	nowMs := max(f.NowMs, b.state.clock.logTimeMs)
+	heads := slices.Clone(b.state.audit.heads)
 	if old := b.state.cluster.id; f.ClusterID != old {
 		name := "cluster " + old
 		heads = []command.AuditHead{{NodeID: name[:min(len(name), command.MaxNodeID)], Seq: 1, NotedMs: nowMs}}
@@ -81,7 +82,8 @@ func (b *auditBatch) noteLoss(f Fork) {
 			heads[i].NotedMs = nowMs
 		}
 	}
-	b.state.audit.heads, b.changed = heads, true
+	b.state.audit.heads = heads
+	b.changed = true
 }
 
 func byNode(a, b command.AuditHead) int { return cmp.Compare(a.NodeID, b.NodeID) }

@@ -15,7 +15,8 @@ func (st *state) loadBackups(sys store.System) error {
 }
 
 func (b *clusterBatch) expectBackups(c *command.ExpectBackups) Result {
-	b.state.cluster.expectsBackups, b.changed = c.Expected, true
+	b.state.cluster.expectsBackups = c.Expected
+	b.changed = true
 	b.records.System().Set(store.Cluster, backupsSuffix, encodeSystemRecord(1, b.state.cluster.backupFields))
 	return Result{}
 }

@@ -168,7 +168,9 @@ func (b *batch) commit() {
 	b.tenants.publishUsage()
 	m.events.Notify(b.events)
 	now := m.published.Load()
-	registry, members, hub := now.registry, now.members, now.hub
+	registry := now.registry
+	members := now.members
+	hub := now.hub
 	if b.registryChanged || b.cluster.changed {
 		registry = b.state.registry()
 	}

@@ -128,7 +128,8 @@ func (c *Cache) evict(d *database, v *version) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if v.graph != nil && c.covers(v.meta) && c.evictedBytes+v.memoryBytes <= maxEvictedBytes {
-		c.evicted, c.evictedBytes = append(c.evicted, evictedVersion{d.place, v}), c.evictedBytes+v.memoryBytes
+		c.evicted = append(c.evicted, evictedVersion{d.place, v})
+		c.evictedBytes += v.memoryBytes
 		c.signal()
 	}
 }

@@ -72,7 +72,8 @@ func (c *Cache) step(now time.Time, pause func() error, due func(*cacheEntry, im
 	}
 	c.flushChanged()
 	c.saveEvicted(now, pause)
-	entries, spare := c.list(), c.spareBytes()
+	entries := c.list()
+	spare := c.spareBytes()
 	for _, e := range entries {
 		v := c.current(e.at) // before the flush, so that the journal has reached it
 		files := c.flush(e)
@@ -111,7 +112,8 @@ func (e *cacheEntry) needsImage(files imagefiles.State, v *version) bool {
 // due notes the version that a step has found, and reports whether its image is to be written.
 func (e *cacheEntry) due(now time.Time, files imagefiles.State, v *version) bool {
 	if v.meta.Stamp != e.seen {
-		e.seen, e.unchanged = v.meta.Stamp, now
+		e.seen = v.meta.Stamp
+		e.unchanged = now
 	}
 	needed := e.needsImage(files, v)
 	if !needed || e.needed.IsZero() {
@@ -182,10 +184,12 @@ func (c *Cache) save(e *cacheEntry, evicted *graph.Graph, now time.Time, pause f
 	}
 	blocks, stopped := 0, error(nil)
 	err := e.files.Write(g, func() error {
-		if blocks++; blocks%blocksPerFlush == 1 {
+		blocks++
+		if blocks%blocksPerFlush == 1 {
 			c.flushChanged()
 		}
-		if stopped = pause(); c.erasing.Load() {
+		stopped = pause()
+		if c.erasing.Load() {
 			stopped = errErasing
 		}
 		return stopped

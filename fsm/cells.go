@@ -61,8 +61,12 @@ func newCells() Cells {
 }
 
 func (c Cells) snapshot() Cells {
-	c.records, c.moving, c.unpublished = c.records.Copy(), c.moving.Copy(), c.unpublished.Copy()
-	c.lost, c.diverged, c.imports = c.lost.Copy(), c.diverged.Copy(), c.imports.Copy()
+	c.records = c.records.Copy()
+	c.moving = c.moving.Copy()
+	c.unpublished = c.unpublished.Copy()
+	c.lost = c.lost.Copy()
+	c.diverged = c.diverged.Copy()
+	c.imports = c.imports.Copy()
 	return c
 }
 
@@ -200,7 +204,8 @@ func (b *cellBatch) leaveService() {
 		b.records.System().DropPrefix(store.Directory, []byte(prefix))
 	}
 	imports := b.state.cells.imports
-	b.state.cells, b.registryChanged = newCells(), true
+	b.state.cells = newCells()
+	b.registryChanged = true
 	b.state.cells.imports = imports
 }
 
@@ -219,7 +224,8 @@ func (b *cellBatch) serviceRecords() []string {
 // unconfirm follows a restore or a recovery: tenants may have moved away since the state was saved.
 func (b *cellBatch) unconfirm() {
 	if cells := &b.state.cells; cells.Member() {
-		cells.Unconfirmed, cells.Generation = true, ""
+		cells.Unconfirmed = true
+		cells.Generation = ""
 		b.imports.unsealAll()
 		b.storeMembership()
 	}
@@ -265,7 +271,8 @@ func locationCodec(l *tenancy.Location) func(*fields.Codec) {
 // reservation returns where the home has placed a new tenant. A reservation is void if the cell has since had or lost that tenant.
 func (b *cellBatch) reservation(route tenancy.Route) (at tenancy.Location, found bool) {
 	raw, found, err := b.records.System().Read(store.Cells, append([]byte(reservationPrefix), route[:]...))
-	if b.must(err); !found {
+	b.must(err)
+	if !found {
 		return at, false
 	}
 	b.must(decodeSystemRecord(raw, locationFields, locationCodec(&at)))

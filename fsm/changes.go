@@ -88,7 +88,9 @@ func (st *state) observe(c command.Command) *observer {
 // finish adds the changes to the command's result.
 func (o *observer) finish(r *Result) {
 	st := o.state
-	st.tenants, st.keys, st.members = o.tenants.Map, o.keys.Map, o.members.Map
+	st.tenants = o.tenants.Map
+	st.keys = o.keys.Map
+	st.members = o.members.Map
 	st.hub.polls.keys = o.copies.Map
 	changes := Changes{
 		Tenants: changesOf(&o.tenants, viewTenant),

@@ -27,7 +27,8 @@ type clusterBatch struct {
 }
 
 func (b *clusterBatch) startTerm(c *command.TermStart) Result {
-	b.state.clock.term, b.state.clock.termIndex = c.Term, b.entry
+	b.state.clock.term = c.Term
+	b.state.clock.termIndex = b.entry
 	b.offers.drop()
 	b.parts.abortAll()
 	return Result{}
@@ -68,7 +69,8 @@ func (b *clusterBatch) raiseFeatureLevel(c *command.RaiseFeatureLevel) Result {
 	}
 	hadIdentities := b.atLevel(command.LevelIdentities)
 	keptStatuses := b.atLevel(command.LevelLastingRevocations)
-	if b.state.cluster.featureLevel = c.Level; !keptStatuses && b.atLevel(command.LevelLastingRevocations) {
+	b.state.cluster.featureLevel = c.Level
+	if !keptStatuses && b.atLevel(command.LevelLastingRevocations) {
 		b.cells.stampFirstStatuses()
 	}
 	if !hadIdentities {

@@ -102,14 +102,18 @@ func (s *clusterTime) Begun() bool { return s.term != 0 }
 func (s *clusterTime) Advance(term uint64, r command.Reading) (back Rewind) {
 	elapsed := r.MonotonicMs - s.monotonicMs
 	if term != s.term { // the monotonic clocks of two leaders have nothing in common
-		if elapsed = r.ClockMs - s.NowMs; elapsed < 0 || elapsed > ElectionMs {
+		elapsed = r.ClockMs - s.NowMs
+		if elapsed < 0 || elapsed > ElectionMs {
 			elapsed = 0
 		}
 	} else if elapsed < 0 { // a later reading overtook it
 		return back
 	}
-	s.term, s.monotonicMs = term, r.MonotonicMs
-	s.NowMs, s.SettledMs, s.ElapsedMs = s.NowMs+elapsed, s.SettledMs+elapsed, s.ElapsedMs+elapsed
+	s.term = term
+	s.monotonicMs = r.MonotonicMs
+	s.NowMs += elapsed
+	s.SettledMs += elapsed
+	s.ElapsedMs += elapsed
 	if r.ClockMs != 0 {
 		s.slew(r.ClockMs, elapsed)
 		back = s.follow(max(r.ClockMs, s.SettledMs), elapsed)
@@ -123,7 +127,8 @@ func (s *clusterTime) Advance(term uint64, r command.Reading) (back Rewind) {
 func (s *clusterTime) slew(clockMs, elapsed int64) {
 	lead := clockMs - s.SettledMs
 	believed := lead >= -ElectionMs || lead >= -MaxBackMs && s.behindForMs >= ProvisionalMs
-	if s.behindForMs += elapsed; lead >= -ElectionMs {
+	s.behindForMs += elapsed
+	if lead >= -ElectionMs {
 		s.behindForMs = 0
 	}
 	if believed && lead <= ToleranceMs {
@@ -141,7 +146,8 @@ func (s *clusterTime) follow(toMs, elapsed int64) (back Rewind) {
 		s.NowMs = max(s.NowMs-elapsed, toMs) // it stands still for a leader whose clock is a little behind
 	}
 	before, count := s.jumps, s.jumpCount
-	s.jumps, s.jumpCount = [maxJumps]jump{}, 0
+	s.jumps = [maxJumps]jump{}
+	s.jumpCount = 0
 	lead := s.NowMs - s.SettledMs
 	for _, j := range before[:count] {
 		if back.ToMs != 0 && j.leadMs > lead+ToleranceMs {
@@ -167,7 +173,8 @@ func (s *clusterTime) last() jump { return s.jumps[max(s.jumpCount-1, 0)] }
 func (s *clusterTime) settle() {
 	for s.jumpCount > 0 && s.jumps[0].dueMs <= s.ElapsedMs && s.jumps[0].leadMs <= MaxForwardMs {
 		by := s.jumps[0].leadMs
-		s.SettledMs, s.jumpCount = s.SettledMs+by, s.jumpCount-1
+		s.SettledMs += by
+		s.jumpCount--
 		for i := range s.jumpCount {
 			s.jumps[i] = s.jumps[i+1]
 			s.jumps[i].leadMs -= by
@@ -209,7 +216,8 @@ func (s *clusterTime) fields(f *fields.Codec) {
 		f.Int(v)
 	}
 	f.Uint(&s.term)
-	if s.jumpCount = f.Length(s.jumpCount, maxJumps); f.Failed() {
+	s.jumpCount = f.Length(s.jumpCount, maxJumps)
+	if f.Failed() {
 		s.jumpCount = 0
 	}
 	for i := range s.jumpCount {

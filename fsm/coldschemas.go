@@ -38,7 +38,8 @@ func (c *coldSchemas) put(p place, s *graph.ColdSchema) {
 	}
 	*c = slices.Insert(*c, 0, coldSchema{p, s, bytes})
 	for i := 1; i < len(*c); i++ {
-		if bytes += (*c)[i].bytes; bytes > maxColdSchemaBytes {
+		bytes += (*c)[i].bytes
+		if bytes > maxColdSchemaBytes {
 			*c = slices.Delete(*c, i, len(*c))
 		}
 	}

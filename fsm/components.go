@@ -27,8 +27,10 @@ func newMachine(config Config) *StateMachine {
 	m := &StateMachine{
 		config: config, watches: newWatches(), offers: newOffers(), unbuilt: &indexQueue{work: make(chan struct{}, 1)},
 	}
-	m.events, m.expiries.machine = m.watches, m
-	m.feed.machine, m.feed.waiting = m, map[tenancy.ID]*feedWaiters{}
+	m.events = m.watches
+	m.expiries.machine = m
+	m.feed.machine = m
+	m.feed.waiting = map[tenancy.ID]*feedWaiters{}
 	m.patience = newPatience()
 	m.reclaimer = &Reclaimer{machine: m}
 	env := environment{logger: config.Logger, handles: &m.handles, apply: &m.apply, registry: m.Registry,

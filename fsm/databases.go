@@ -241,7 +241,8 @@ func (b *databaseBatch) setPending(d *database, next *version) {
 	if d.pending == nil {
 		b.touched = append(b.touched, d)
 	}
-	if d.pending = next; next.meta.Capture != before {
+	d.pending = next
+	if next.meta.Capture != before {
 		b.streams.follow(d, before, next.meta.Capture)
 	}
 }

@@ -50,7 +50,8 @@ func (d derivedIndex) remove(key *tenancy.KeyRecord) {
 		return
 	}
 	d.entries.Delete(derivedEntryOf(key))
-	if d.counts[key.Tenant]--; d.counts[key.Tenant] == 0 {
+	d.counts[key.Tenant]--
+	if d.counts[key.Tenant] == 0 {
 		delete(d.counts, key.Tenant)
 	}
 }
@@ -62,7 +63,8 @@ func (b *keyBatch) checkDerived(record *tenancy.KeyRecord) (ended []string, err 
 		return nil, nil
 	}
 	ahead := record.CreatedAtMs - b.clock.notAhead(record.CreatedAtMs) // a jump was withdrawn while the command waited
-	record.CreatedAtMs, record.ExpiresAtMs = record.CreatedAtMs-ahead, record.ExpiresAtMs-ahead
+	record.CreatedAtMs -= ahead
+	record.ExpiresAtMs -= ahead
 	parent, ok := b.state.keys.Get(record.Narrowing.Parent)
 	t, living := b.tenants.find(record.Tenant)
 	if !ok || !living || parent.Tenant != record.Tenant || parent.Narrowing.Parent != "" || !parent.Live(b.clock.nowMs) {
@@ -94,7 +96,8 @@ func (st *state) visitEndedKeys(tenant tenancy.ID, visit func(id string) bool) {
 			}
 			parent, known := st.keys.Get(e.parent)
 			if known && parent.Live(latest) && e.endMs > latest { // the parent's remaining keys end later still
-				from.parent, again = e.parent+"\x00", true
+				from.parent = e.parent + "\x00"
+				again = true
 				return false
 			}
 			key, _ := st.keys.Get(e.id)

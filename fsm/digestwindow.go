@@ -49,12 +49,15 @@ func (n *Integrity) Window(from int) (votes []Vote, next int) {
 	if from == c.position {
 		first, skip = c.place, 0
 	}
-	if votes = n.votesFrom(first, skip); len(votes) == 0 {
-		from, votes = 0, n.votesFrom(Place{}, 0)
+	votes = n.votesFrom(first, skip)
+	if len(votes) == 0 {
+		from = 0
+		votes = n.votesFrom(Place{}, 0)
 	}
 	if len(votes) > 0 {
 		last := votes[len(votes)-1]
-		c.position, c.place = from+len(votes), Place{last.Tenant, last.Database + 1}
+		c.position = from + len(votes)
+		c.place = Place{last.Tenant, last.Database + 1}
 	}
 	return votes, from + len(votes)
 }
@@ -66,10 +69,12 @@ func (n *Integrity) votesFrom(first Place, skip int) []Vote {
 	registry := n.env.registry()
 	votes := make([]Vote, 0, min(registry.living, command.MaxMarkDigests))
 	for d := range registry.databasesFrom(first) {
-		if skip--; skip >= 0 {
+		skip--
+		if skip >= 0 {
 			continue
 		}
-		if votes = append(votes, d.vote(d.published.Load().meta)); len(votes) == command.MaxMarkDigests {
+		votes = append(votes, d.vote(d.published.Load().meta))
+		if len(votes) == command.MaxMarkDigests {
 			break
 		}
 	}

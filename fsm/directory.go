@@ -142,7 +142,8 @@ func (b *directoryBatch) placement(id tenancy.ID) Placement {
 // placementOf returns the record that a route names; zero if there is none, or if its cell was removed with the tenant.
 func (b *directoryBatch) placementOf(route tenancy.Route) Placement {
 	id, err := readRoute(b.records.System().System, route)
-	if b.must(err); id.IsZero() {
+	b.must(err)
+	if id.IsZero() {
 		return Placement{}
 	}
 	if p := b.placement(id); b.cellExists(p.Cell) {
@@ -169,7 +170,8 @@ func (b *directoryBatch) setRoute(route tenancy.Route, id tenancy.ID) {
 // deleteRoute deletes a route unless it names another tenant by now.
 func (b *directoryBatch) deleteRoute(route tenancy.Route, id tenancy.ID) {
 	holder, err := readRoute(b.records.System().System, route)
-	if b.must(err); holder == id {
+	b.must(err)
+	if holder == id {
 		b.records.System().Delete(store.Directory, routeSuffix(route))
 	}
 }
@@ -215,7 +217,8 @@ func (b *directoryBatch) publishTenants(c *command.PublishTenants) Result {
 	}
 	facts := make([]command.TenantFacts, len(c.Publications))
 	if c.Facts != nil {
-		if facts = c.Facts.Tenants; len(facts) != len(c.Publications) {
+		facts = c.Facts.Tenants
+		if len(facts) != len(c.Publications) {
 			return Result{Err: &command.InvalidError{Err: errors.New("the facts do not match the publications")}}
 		}
 		b.forgetExpired()
@@ -242,7 +245,8 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 	if len(news.Routes) == 0 && !deleted { // a former owner knows only where the tenant went
 		news.Routes = p.Routes
 	}
-	had, has := routeSet(p.Routes), routeSet(news.Routes)
+	had := routeSet(p.Routes)
+	has := routeSet(news.Routes)
 	if len(p.Routes) > 0 && !has[p.Routes[0]] {
 		b.keepEarlierRecord(&p)
 	}
@@ -294,7 +298,8 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 // mayTake reports whether a publication gets a route. It does if no tenant has the route. A tenant that a restored home had forgotten also
 // takes it from one that the home has created in its place. before is the tenant's record so far.
 func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, route tenancy.Route) bool {
-	holder, history := b.placementOf(route), &b.state.cluster.history
+	holder := b.placementOf(route)
+	history := &b.state.cluster.history
 	switch {
 	case holder.Cell == 0:
 		return true
@@ -370,7 +375,8 @@ func (b *directoryBatch) grantMove(c *command.GrantMove) Result {
 	if b.atLevel(command.LevelOneService) {
 		p.Move = max(p.Move, b.state.cluster.history.FirstEpoch)
 	}
-	p.Move, p.Target = max(p.Move, p.Epoch, c.After)+1, c.Target
+	p.Move = max(p.Move, p.Epoch, c.After) + 1
+	p.Target = c.Target
 	b.setPlacement(&p)
 	return Result{Value: &p.Move}
 }

@@ -111,7 +111,8 @@ func (b *directoryBatch) setFacts(id tenancy.ID, news *command.TenantFacts) {
 func (b *directoryBatch) addRevocation(r command.Revocation) {
 	sys := b.records.System()
 	revoked, final, err := readRevocation(sys.System, r.Key)
-	if b.must(err); revoked && (final || !r.Final) {
+	b.must(err)
+	if revoked && (final || !r.Final) {
 		return
 	}
 	sys.Set(store.Directory, revokedSuffix(r.Key), encodeSystemRecord(1, func(f *fields.Codec) { f.Bool(&r.Final) }))
@@ -124,7 +125,8 @@ func (b *directoryBatch) addRevocation(r command.Revocation) {
 // forgetExpired deletes revocations of keys that have expired by settled time.
 func (b *directoryBatch) forgetExpired() {
 	const keyAt = len(revokedExpiryPrefix) + 8
-	sys, end := b.records.System(), binary.BigEndian.AppendUint64([]byte(revokedExpiryPrefix), uint64(b.state.clock.settledMs()))
+	sys := b.records.System()
+	end := binary.BigEndian.AppendUint64([]byte(revokedExpiryPrefix), uint64(b.state.clock.settledMs()))
 	var expired [][]byte
 	err := sys.Scan(store.Directory, []byte(revokedExpiryPrefix), func(suffix, _ []byte) error {
 		if len(expired) == maxForgotten || bytes.Compare(suffix, end) >= 0 {

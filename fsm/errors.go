@@ -83,6 +83,8 @@ func (e *TooBigError) APIError() *apierror.Error {
 		out.Code = apierror.Overloaded
 		out.Hint = "delete data, or raise memory.budget on the nodes"
 	}
-	out.Quota, out.Limit, out.Used = string(tenancy.QuotaResidentBytes), e.BudgetBytes, e.SizeBytes
+	out.Quota = string(tenancy.QuotaResidentBytes)
+	out.Limit = e.BudgetBytes
+	out.Used = e.SizeBytes
 	return out
 }

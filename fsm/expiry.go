@@ -46,7 +46,8 @@ func (b *batchContext) setExpiryPause(cause ClusterPause) {
 	if !b.atLevel(command.LevelExpiry) {
 		return
 	}
-	if b.state.cluster.expiryPause = cause; cause == ClusterRuns {
+	b.state.cluster.expiryPause = cause
+	if cause == ClusterRuns {
 		b.records.System().Delete(store.Cluster, expiryPauseSuffix)
 	} else {
 		b.records.System().Set(store.Cluster, expiryPauseSuffix, encodeSystemRecord(1, b.state.cluster.expiryFields))
@@ -141,7 +142,8 @@ func (x *Expiries) add(at place, now graph.Expiry) {
 	case now.Pause != graph.ExpiryRuns:
 		x.paused[at] = true
 	default:
-		if x.running[at] = now.DueMs; now.DueMs != 0 {
+		x.running[at] = now.DueMs
+		if now.DueMs != 0 {
 			x.byDue.Set(DueDatabase{Place{at.tenant, at.database}, now.DueMs})
 		}
 	}

@@ -117,7 +117,8 @@ func (f *Feed) Watch(id tenancy.ID) (next func() <-chan struct{}, stop func()) {
 		f.readers.Add(-1)
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		if waiters.count--; waiters.count == 0 {
+		waiters.count--
+		if waiters.count == 0 {
 			delete(f.waiting, id)
 		}
 	}
@@ -165,7 +166,8 @@ func (t *tenant) inFeed() bool {
 func (f *Feed) Changed(after FeedMark, limit int) (list []ChangedDatabase, last FeedMark) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	registry, last := f.machine.Registry(), after
+	registry := f.machine.Registry()
+	last = after
 	if f.byIndex == nil {
 		return nil, last
 	}
@@ -206,7 +208,8 @@ func (f *Feed) Events(at Place, from, end uint64, maxBytes int) (list []graph.St
 			return errStopLoading
 		}
 		list = append(list, graph.StoredEvent{At: e.At, Record: bytes.Clone(e.Record)})
-		if maxBytes -= len(e.Record); maxBytes <= 0 {
+		maxBytes -= len(e.Record)
+		if maxBytes <= 0 {
 			return errStopLoading
 		}
 		return nil

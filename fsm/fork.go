@@ -89,7 +89,10 @@ func (b *clusterBatch) beginHistory(nowMs int64, fromBackup bool) {
 	}
 	copy(h.EarlierFirstTenants[1:], h.EarlierFirstTenants[:])
 	h.EarlierFirstTenants[0] = h.FirstTenant
-	h.Root, h.Term, h.FirstTenant, h.FirstEpoch = cmp.Or(h.Root, b.state.cluster.id), b.term, clock.nextTenant, uint64(max(nowMs, clock.logTimeMs))
+	h.Root = cmp.Or(h.Root, b.state.cluster.id)
+	h.Term = b.term
+	h.FirstTenant = clock.nextTenant
+	h.FirstEpoch = uint64(max(nowMs, clock.logTimeMs))
 	b.records.System().Set(store.Cluster, forkSuffix, encodeSystemRecord(forkFields, h.fields))
 	b.records.System().Set(store.Cluster, earlierForksSuffix, encodeSystemRecord(1+earlierForks, h.earlierFields))
 }

@@ -134,7 +134,8 @@ func (r *GraphCache) makeRoom(more uint64) bool {
 	if r.Views().evictFor(more) {
 		return true
 	}
-	if r.unloadRetained(math.MaxInt64); r.fits(more) {
+	r.unloadRetained(math.MaxInt64)
+	if r.fits(more) {
 		return true
 	}
 	for range r.tenants.len() {
@@ -145,7 +146,8 @@ func (r *GraphCache) makeRoom(more uint64) bool {
 		if r.dropTenantColumns(number) && r.fits(more) {
 			return true
 		}
-		if r.evict(number, memory); r.fits(more) {
+		r.evict(number, memory)
+		if r.fits(more) {
 			return true
 		}
 	}
@@ -220,7 +222,8 @@ func (v *version) cold() *version {
 
 // coldBytes estimates the memory that a database would take at its new size, from what it took before.
 func (v *version) coldBytes(meta graph.Meta) uint64 {
-	before, after := graph.EstimateMemory(v.meta), graph.EstimateMemory(meta)
+	before := graph.EstimateMemory(v.meta)
+	after := graph.EstimateMemory(meta)
 	if after >= before {
 		return v.memoryBytes + (after - before)
 	}

@@ -55,7 +55,8 @@ func (b *moveBatch) addArrivingHistory(c *command.AddArrivingHistory) Result {
 
 // carryMonths makes a tenant's book show the months of its former cell, which reports them to HiveHub itself.
 func (b *moveBatch) carryMonths(account *tenancy.Account, months []ledger.Month) {
-	book, past := ledger.Book{Tenant: account.ID}, months[:len(months)-1]
+	book := ledger.Book{Tenant: account.ID}
+	past := months[:len(months)-1]
 	if own, returns := b.state.ledger.books.Get(account.ID.Number()); returns {
 		book = *own
 	}

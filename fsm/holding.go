@@ -29,11 +29,14 @@ func (m *StateMachine) Holding(id tenancy.ID) (Holding, bool) {
 	}
 	h := Holding{Account: *t.account, Restores: t.restoreSets() > 0, NextDatabase: t.nextDatabase}
 	if user, known := now.hub.users.Get(t.account.UserID); known {
-		h.User, h.DeletedMs = &command.ArrivingUser{Row: user.row, CheckedMs: user.checkedMs}, user.deletedMs
+		h.User = &command.ArrivingUser{Row: user.row, CheckedMs: user.checkedMs}
+		h.DeletedMs = user.deletedMs
 	}
 	for _, d := range t.databases {
 		if v := d.published.Load(); t.isLive(d) {
-			h.Bytes, h.LargestBytes, h.MemoryBytes = h.Bytes+v.meta.Bytes, max(h.LargestBytes, v.meta.Bytes), h.MemoryBytes+v.memoryBytes
+			h.Bytes += v.meta.Bytes
+			h.LargestBytes = max(h.LargestBytes, v.meta.Bytes)
+			h.MemoryBytes += v.memoryBytes
 		} else if set := t.setOf(d.Number); set.Copy && set.Retained() {
 			h.Bytes += v.meta.Bytes
 			h.ReplacedMemoryBytes += v.memoryBytes

@@ -64,7 +64,10 @@ func newHubState() hubState {
 
 // snapshot returns a copy-on-write snapshot that readers can use without a lock.
 func (h hubState) snapshot() hubState {
-	h.users, h.resets, h.deleted, h.outbox = h.users.Copy(), h.resets.Copy(), h.deleted.Copy(), h.outbox.Copy()
+	h.users = h.users.Copy()
+	h.resets = h.resets.Copy()
+	h.deleted = h.deleted.Copy()
+	h.outbox = h.outbox.Copy()
 	h.polls, h.closed = h.polls.snapshot(), h.closed.Copy()
 	return h
 }

@@ -75,10 +75,12 @@ func (b *hubBatch) applyUser(row *hivehub.UserRow, out *HubOutcome) {
 	if !b.cells.hostsUser(row.UserID) {
 		return
 	}
-	next, statusChanged := hubUser{row: *row}, true
+	next := hubUser{row: *row}
+	statusChanged := true
 	if known, ok := b.state.hub.users.Get(row.UserID); ok {
 		next = *known
-		if next.row = row.Over(known.row); next.row == known.row {
+		next.row = row.Over(known.row)
+		if next.row == known.row {
 			return
 		}
 		statusChanged = next.row.Status != known.row.Status
@@ -132,7 +134,8 @@ func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) e
 	if err != nil {
 		return err
 	}
-	u.tenant, u.droppedPeriod = made.ID, ""
+	u.tenant = made.ID
+	u.droppedPeriod = ""
 	out.Tenants = append(out.Tenants, made.ID)
 	if !b.state.cells.Member() && b.atLevel(command.LevelIdentities) && u.row.Status == tenancy.StatusActive {
 		b.suspendAsBeforeRestore(made)
@@ -228,7 +231,8 @@ func (b *hubBatch) applyKey(row *hivehub.KeyRow, out *HubOutcome) {
 		out.Refused++
 		return
 	}
-	next, record := *row, tenancy.KeyRecord{}
+	next := *row
+	record := tenancy.KeyRecord{}
 	if found, ok := b.state.keys.Get(row.KeyID); ok {
 		known := keyRowOf(found, userOf(b.state.tenants, found))
 		var err error
@@ -282,7 +286,9 @@ func (b *hubBatch) detachUser(account *tenancy.Account) {
 		return
 	}
 	next := *user
-	next.tenant, next.deletedMs, next.droppedPeriod = tenancy.ID{}, 0, max(user.row.Period, "-")
+	next.tenant = tenancy.ID{}
+	next.deletedMs = 0
+	next.droppedPeriod = max(user.row.Period, "-")
 	b.setUser(&next)
 }
 

@@ -48,7 +48,9 @@ func newPollState() pollState {
 
 // snapshot returns a copy-on-write snapshot that readers can use without a lock.
 func (p pollState) snapshot() pollState {
-	p.checks, p.keys, p.keysByAge = p.checks.Copy(), p.keys.Copy(), p.keysByAge.Copy()
+	p.checks = p.checks.Copy()
+	p.keys = p.keys.Copy()
+	p.keysByAge = p.keysByAge.Copy()
 	p.awaiting = p.awaiting.Copy()
 	return p
 }
@@ -56,7 +58,8 @@ func (p pollState) snapshot() pollState {
 // applyPoll applies the results of polling HiveHub. Users come first, because checks and keys may refer to a user in the
 // same command.
 func (b *hubBatch) applyPoll(c *command.HubPoll) Result {
-	poll, out := &c.Poll, &HubOutcome{}
+	poll := &c.Poll
+	out := &HubOutcome{}
 	b.settings = c.Settings
 	var changed []hivehub.UserRow
 	for _, row := range poll.Users {
@@ -88,7 +91,8 @@ func (b *hubBatch) applyPoll(c *command.HubPoll) Result {
 }
 
 func (b *hubBatch) setContact(ms int64) {
-	b.state.hub.polls.contactMs, b.changed = ms, true
+	b.state.hub.polls.contactMs = ms
+	b.changed = true
 	b.records.System().Set(store.Hub, []byte(hubContactSuffix), encodeTime(ms))
 }
 
@@ -109,7 +113,8 @@ func (b *hubBatch) applyPolledUser(row hivehub.UserRow, out *HubOutcome) hivehub
 		next.row.Status = row.Status
 	}
 	statusChanged := row.Status != next.row.Status
-	row.LimitVersion, row.Period = 0, next.row.Period
+	row.LimitVersion = 0
+	row.Period = next.row.Period
 	next.row = b.inCurrentMonth(row)
 	if hivehub.CheckUserID(row.UserID) != nil || !row.Status.Known() || b.syncTenant(&next, statusChanged, out) != nil {
 		out.Refused++
@@ -127,7 +132,8 @@ func (b *hubBatch) keepOverrides(row hivehub.UserRow) {
 		return
 	}
 	account := *t.account
-	if account.Operator.Limits, _ = account.Explicit.Without(row.Explicit.Names()); account != *t.account { // those are names of limits
+	account.Operator.Limits, _ = account.Explicit.Without(row.Explicit.Names())
+	if account != *t.account { // those are names of limits
 		b.cells.must(b.tenants.set(t.with(func(t *tenant) { t.account = &account })))
 	}
 }

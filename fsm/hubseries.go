@@ -41,7 +41,8 @@ type closedSeries struct {
 
 // beginSeries closes the series of all months that the hub bills, and reports later usage under id.
 func (b *billingBatch) beginSeries(id string) {
-	sys, closed := b.records.System(), ordered.NewMap[string, []closedSeries]()
+	sys := b.records.System()
+	closed := ordered.NewMap[string, []closedSeries]()
 	sys.DropPrefix(store.Hub, []byte(hubSeriesPrefix)) // series of months that no longer exist are not rewritten
 	b.state.ledger.books.Scan(func(number uint64, book *ledger.Book) bool {
 		if t, ok := b.state.tenants.Get(number); !ok || t.account.UserID == "" {
@@ -50,7 +51,8 @@ func (b *billingBatch) beginSeries(id string) {
 		for _, m := range book.Months {
 			month := tenantMonth{number, m.Period}
 			list, _ := b.state.hub.closed.Get(month.key())
-			if list = slices.Clone(list); len(list) == 0 || list[len(list)-1].seq < m.Seq {
+			list = slices.Clone(list)
+			if len(list) == 0 || list[len(list)-1].seq < m.Seq {
 				list = append(list, closedSeries{month, b.state.cluster.billedAs(), m.Seq, m.Totals})
 			}
 			for len(list) > 1 && list[1].seq <= m.Acked { // only the last acknowledged one is subtracted
@@ -63,8 +65,10 @@ func (b *billingBatch) beginSeries(id string) {
 		}
 		return true
 	})
-	b.state.hub.closed, b.changed = closed, true
-	b.state.cluster.origin, b.cluster.changed = id, true
+	b.state.hub.closed = closed
+	b.changed = true
+	b.state.cluster.origin = id
+	b.cluster.changed = true
 	sys.Set(store.Cluster, originSuffix, []byte(id))
 }
 
@@ -139,7 +143,8 @@ func (b *billingBatch) carryUsage(account *tenancy.Account, carry ledger.Carry) 
 	}
 	month := tenantMonth{account.ID.Number(), carry.Period}
 	list, _ := b.state.hub.closed.Get(month.key())
-	if list = slices.Clone(list); len(list) == 0 || list[0].seq > 0 {
+	list = slices.Clone(list)
+	if len(list) == 0 || list[0].seq > 0 {
 		list = slices.Insert(list, 0, closedSeries{tenantMonth: month})
 	}
 	for i := range list {

@@ -18,12 +18,14 @@ func (b *hubBatch) applyUpdate(c *command.HubUpdate) Result {
 	}
 	for _, reading := range c.Update.Readings {
 		b.changeFigures(reading.UserID, func(f *hivehub.Figures) {
-			f.Shown, f.Credits = reading.Shown, reading.Credits
+			f.Shown = reading.Shown
+			f.Credits = reading.Credits
 		})
 	}
 	for _, report := range c.Update.Reports {
 		b.changeFigures(report.UserID, func(f *hivehub.Figures) {
-			f.Highest, f.Last = f.Highest.Max(report.Highest), report.Last
+			f.Highest = f.Highest.Max(report.Highest)
+			f.Last = report.Last
 		})
 	}
 	return Result{Value: out}
@@ -42,7 +44,8 @@ func (b *hubBatch) updateKey(update hivehub.KeyUpdate, out *HubOutcome) {
 	if update.Revoked {
 		next = known.Revoked(b.state.clock.logTimeMs)
 	} else {
-		next.AllowedFunctions, next.ExpiresAtMs = update.Functions, update.ExpiresAtMs
+		next.AllowedFunctions = update.Functions
+		next.ExpiresAtMs = update.ExpiresAtMs
 		next.AuthVersion++
 	}
 	if b.keys.set(&next) != nil {

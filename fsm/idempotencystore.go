@@ -138,7 +138,8 @@ func encodeIdempotency(k *IdempotencyRecord) []byte {
 
 // decodeIdempotency decodes a stored record. Errors wrap fields.ErrMalformed.
 func decodeIdempotency(raw []byte) (*IdempotencyRecord, error) {
-	k, quota := &IdempotencyRecord{}, &tenancy.QuotaError{}
+	k := &IdempotencyRecord{}
+	quota := &tenancy.QuotaError{}
 	err := decodeSystemRecord(raw, idempotencyFields, func(f *fields.Codec) { describeIdempotency(k, f, quota) })
 	if quota.Quota != "" {
 		k.Err = quota

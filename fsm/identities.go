@@ -275,7 +275,8 @@ func (b *directoryBatch) grantID(c *command.GrantTenantID) Result {
 	_, inRegistry := b.state.tenants.Get(id.Number())
 	unused := !id.IsZero() && id.Number() < b.state.cluster.history.FirstTenant && !inRegistry && r.placement(id).Cell == 0 && r.identity(id) == ""
 	granted := r.storedIDs(c.Identity)
-	if b.must(r.err); len(granted) > 0 {
+	b.must(r.err)
+	if len(granted) > 0 {
 		id = granted[0]
 	} else if !unused {
 		id = tenancy.IDFromNumber(b.state.clock.nextTenant)

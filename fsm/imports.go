@@ -152,7 +152,8 @@ func (b *importBatch) vacate(id tenancy.ID, label string) *tenant {
 		t = b.moves.purge(t)
 	default:
 		_, kept, err := b.records.System().Read(store.Databases, tenantSuffix(id))
-		if b.must(err); !kept {
+		b.must(err)
+		if !kept {
 			return t.with(func(t *tenant) { t.nextDatabase = firstImportedDatabase })
 		}
 		return t
@@ -243,14 +244,16 @@ func (b *importBatch) unsealAll() {
 
 func (b *importBatch) finish(c *command.FinishImport) Result {
 	seal, err := readSeal(b.records.System().System, c.Tenant)
-	if b.must(err); seal == nil || seal.Nonce != c.Nonce || c.Admitted != nil && c.Admitted.Account.ID != c.Tenant {
+	b.must(err)
+	if seal == nil || seal.Nonce != c.Nonce || c.Admitted != nil && c.Admitted.Account.ID != c.Tenant {
 		return Result{Err: ErrSetUnknown}
 	}
 	t, _ := b.state.tenants.Get(c.Tenant.Number())
 	if c.Admitted != nil && b.checkUnobstructed(t, c.Admitted) != nil {
 		return Result{Err: ErrImportPending}
 	}
-	if b.unseal(t); c.Admitted != nil {
+	b.unseal(t)
+	if c.Admitted != nil {
 		b.activate(c.Admitted)
 	}
 	return Result{}
@@ -265,7 +268,8 @@ func (b *importBatch) activate(a *command.Admission) {
 	account.Admission = AdmissionNumber(a.Nonce)
 	record := b.readRecord(id).Merged(tenancy.Record{Identity: tenancy.IdentityOf(&account), Complete: true, Facts: a.Facts})
 	b.putRecord(record)
-	if account.Status = tenancy.StatusActive; len(record.Holds()) > 0 {
+	account.Status = tenancy.StatusActive
+	if len(record.Holds()) > 0 {
 		account.Status = tenancy.StatusSuspended
 	}
 	if !b.tenants.claimName(id, account.Name) {
@@ -281,7 +285,9 @@ func (b *importBatch) activate(a *command.Admission) {
 	}
 	if known, followed := b.state.hub.users.Get(account.UserID); followed {
 		user := *known
-		user.tenant, user.deletedMs, user.droppedPeriod = id, 0, ""
+		user.tenant = id
+		user.deletedMs = 0
+		user.droppedPeriod = ""
 		b.hub.setUser(&user)
 	}
 	if a.Cell != 0 {
@@ -299,7 +305,8 @@ func (b *importBatch) activate(a *command.Admission) {
 	}
 	for _, key := range a.Keys {
 		revoked, final, err := readAnyRevocation(b.records.System().System, tenancy.RouteOfKey(key.ID)) // the home may not have heard of it
-		if b.must(err); revoked && (final || key.RevokedAtMs == 0) && !revokedForGood(&key) {
+		b.must(err)
+		if revoked && (final || key.RevokedAtMs == 0) && !revokedForGood(&key) {
 			key = key.Revoked(b.state.clock.logTimeMs)
 		}
 		if _, taken := b.state.keys.Get(key.ID); !taken {
@@ -308,7 +315,8 @@ func (b *importBatch) activate(a *command.Admission) {
 	}
 	b.cells.stamp(id, a.HubStatus, 0, record.Held(tenancy.FactSuspension))
 	if account.UserID != "" { // the cell has read past what HiveHub has said of the user and its keys
-		b.state.hub.cursors.Users, b.state.hub.cursors.Keys = "", ""
+		b.state.hub.cursors.Users = ""
+		b.state.hub.cursors.Keys = ""
 		b.hub.storeCursors()
 	}
 }

@@ -85,7 +85,8 @@ func (x *Indexer) BuildIndexes(pause Pause) error {
 	builds := &indexBuilds{Indexer: x}
 	defer builds.interrupt()
 	for builds.update(); len(builds.running) > 0; {
-		b, began := builds.next(), time.Now()
+		b := builds.next()
+		began := time.Now()
 		hurried, unfinished := builds.turn(b)
 		if !unfinished {
 			builds.end(b)
@@ -107,7 +108,8 @@ func (s *indexBuilds) turn(b *indexBuild) (hurried, unfinished bool) {
 		d.memory.pins.Add(1) // not a use of the tenant
 		b.dropped = b.dropped || d.evictions != b.evictions
 		s.env.apply.Unlock()
-		if b.pinned = s.pinned < maxPinnedBuilds; b.pinned {
+		b.pinned = s.pinned < maxPinnedBuilds
+		if b.pinned {
 			s.pinned++
 		} else {
 			defer s.residency.unpin(d.memory)

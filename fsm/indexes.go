@@ -59,7 +59,9 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 	}
 	build.LimitMemory(fits)
 	build.ShareBuffers(buffers)
-	round, awaited, resumed := 0, build.Searches(), time.Now()
+	round := 0
+	awaited := build.Searches()
+	resumed := time.Now()
 	watched := func() error {
 		if newest := d.published.Load().graph; newest == nil || !newest.Schema().Unbuilt(graph.NeedAll) { // they were dropped
 			return errBuildAbandoned
@@ -75,7 +77,8 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 	}
 	err := build.Run(watched)
 	for err == nil {
-		if g = d.published.Load().graph; g == nil {
+		g = d.published.Load().graph
+		if g == nil {
 			return
 		}
 		round++
@@ -86,7 +89,8 @@ func (x *Indexer) buildIndexes(d *database, fits func(bytes uint64) bool, buffer
 			break
 		}
 		var done bool
-		if done, err = x.installIndexes(d, build, watched); done {
+		done, err = x.installIndexes(d, build, watched)
+		if done {
 			return
 		}
 		if err == nil {
@@ -119,9 +123,11 @@ func (x *Indexer) installIndexes(d *database, build *graph.Build, pause func() e
 	case build.Apart(shown.graph, most+1) > most:
 		return false, nil
 	}
-	patient, late := x.env.patience.renew(), false
+	patient := x.env.patience.renew()
+	late := false
 	err = build.CatchUp(shown.graph, func() error {
-		if late = late || patient() != nil; !late {
+		late = late || patient() != nil
+		if !late {
 			return nil
 		}
 		unlock()

@@ -21,7 +21,8 @@ const maxIncarnations = 64
 // inheritedHolds returns the operators' suspensions of the tenants that may have been an admission's customer. keys has the routes of its
 // keys. It must precede any change of the tenant's record.
 func (b *importBatch) inheritedHolds(a *command.Admission, keys []tenancy.Route) (holds []tenancy.Fact) {
-	r, id := b.roster(), a.Account.ID
+	r := b.roster()
+	id := a.Account.ID
 	others := r.successors(id)
 	if !a.Issued.IsZero() && r.standing(a.Issued).State == StateDeleted {
 		others = append(append(others, a.Issued), r.successors(a.Issued)...)
@@ -37,7 +38,8 @@ func (b *importBatch) inheritedHolds(a *command.Admission, keys []tenancy.Route)
 	for _, key := range keys {
 		origin, _, err := readKeyOrigin(r.sys, key)
 		r.note(err)
-		others, retiredBelow = append(others, r.formerHolder(key)), max(retiredBelow, origin.RetiredBelow)
+		others = append(others, r.formerHolder(key))
+		retiredBelow = max(retiredBelow, origin.RetiredBelow)
 	}
 	if record := r.facts(id); retiredBelow != 0 && record.Admission().AtMs == 0 { // an earlier admission has inherited them
 		var from tenancy.ID

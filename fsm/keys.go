@@ -100,7 +100,8 @@ func (b *keyBatch) revoke(c *command.RevokeKey) Result {
 		return Result{Err: ErrKeyUnknown}
 	}
 	revoked := found.Revoked(b.state.clock.logTimeMs)
-	if b.must(b.set(&revoked)); b.deletes(&revoked) {
+	b.must(b.set(&revoked))
+	if b.deletes(&revoked) {
 		b.delete(revoked.Tenant, revoked.ID)
 	}
 	return Result{Value: &revoked}

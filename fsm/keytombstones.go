@@ -118,7 +118,8 @@ func (b *keyBatch) queueTombstone(queue byte, r command.Revocation) {
 		directory.addRevocation(r)
 		return
 	}
-	sys, t := b.records.System(), tombstone{Revocation: r}
+	sys := b.records.System()
+	t := tombstone{Revocation: r}
 	known, found, err := readTombstone(sys.System, tombstoneSuffix(t.Key))
 	b.must(err)
 	if found && (known.Final || !t.Final) {
@@ -127,7 +128,8 @@ func (b *keyBatch) queueTombstone(queue byte, r command.Revocation) {
 	ends, err := readQueueEnds(sys.System, queue)
 	b.must(err)
 	b.trimTombstones(queue, &ends)
-	t.position, ends.next = ends.next, ends.next+1
+	t.position = ends.next
+	ends.next++
 	encoded := encodeSystemRecord(tombstoneFields, t.fields)
 	sys.Set(store.Directory, tombstoneSuffix(t.Key), encoded)
 	sys.Set(store.Directory, slotSuffix(queue, t.position), encoded)

@@ -39,7 +39,8 @@ func (f *LedgerFeed) Changes() (state *Ledger, tenants []tenancy.ID, all bool) {
 func (f *LedgerFeed) record(tenants []tenancy.ID, all bool, publish func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.all = f.all || all || len(f.tenants)+len(tenants) > maxLedgerChanges; f.all {
+	f.all = f.all || all || len(f.tenants)+len(tenants) > maxLedgerChanges
+	if f.all {
 		f.tenants = nil
 	} else {
 		f.tenants = append(f.tenants, tenants...)

@@ -96,7 +96,8 @@ func (r *GraphCache) loadOnce(at place, mode loadMode) (Pinned, error) {
 	}
 	l, first := d.loading, false
 	if l == nil {
-		l, first = &loading{done: make(chan struct{})}, true
+		l = &loading{done: make(chan struct{})}
+		first = true
 		err := r.reserve(d)
 		if free := r.left(r.bytes.Load()); errors.Is(err, errNoRoom) && mode == withinFreeMemory && free > d.refusedBytes {
 			r.account(d, free)

@@ -22,7 +22,8 @@ func (st *state) loadTenants(s *store.Store, applied uint64) error {
 	var parts errgroup.Group
 	for i := range ranges {
 		r := &ranges[i]
-		r.from, r.below = uint64(i)*each, uint64(i+1)*each
+		r.from = uint64(i) * each
+		r.below = uint64(i+1) * each
 		parts.Go(func() error { return r.load(s, applied) })
 	}
 	if err := parts.Wait(); err != nil {
@@ -69,7 +70,8 @@ func (r *tenantRange) load(s *store.Store, applied uint64) error {
 	rest := r.tenants // tenants whose databases may still follow
 	err = r.scan(s.System(), store.Databases, func(suffix, value []byte) error {
 		number := binary.BigEndian.Uint64(suffix)
-		if rest = tenantsFrom(rest, number); len(rest) == 0 || rest[0].account.ID.Number() != number {
+		rest = tenantsFrom(rest, number)
+		if len(rest) == 0 || rest[0].account.ID.Number() != number {
 			return fields.Malformed("a database belongs to a tenant that does not exist")
 		}
 		return rest[0].loadDatabase(suffix[8:], value, applied)
@@ -114,7 +116,8 @@ func (r *tenantRange) loadIdempotency(sys store.System) error {
 			return fields.Malformed("idempotency records without their tenant's totals")
 		}
 		number := binary.BigEndian.Uint64(suffix)
-		if rest = tenantsFrom(rest, number); len(rest) > 0 && rest[0].account.ID.Number() == number {
+		rest = tenantsFrom(rest, number)
+		if len(rest) > 0 && rest[0].account.ID.Number() == number {
 			if *rest[0].idempotency, err = decodeIdempotencyTotals(value); err != nil {
 				return err
 			}

@@ -27,7 +27,8 @@ func (b *writeBatch) markLost(d *database, err error) bool {
 		return false
 	}
 	b.integrity.markDamaged(d, &damage{reason: fmt.Sprintf("entry %d: %s", b.entry, found.reason), off: unreadableOffset})
-	d.lost, b.state.lost = true, true
+	d.lost = true
+	b.state.lost = true
 	b.records.System().Set(store.Cluster, lostSuffix(d.place), []byte{systemRecordFormat})
 	return true
 }
@@ -36,7 +37,9 @@ func (b *writeBatch) markLost(d *database, err error) bool {
 // the changes.
 func statedOutcome(meta graph.Meta, c *command.GraphWrite) outcome {
 	meta.Stamp = c.Changes.Stamp
-	meta.Nodes, meta.Relationships, meta.Bytes = c.Size.Nodes, c.Size.Relationships, c.Size.Bytes
+	meta.Nodes = c.Size.Nodes
+	meta.Relationships = c.Size.Relationships
+	meta.Bytes = c.Size.Bytes
 	return outcome{meta: meta}
 }
 

@@ -70,7 +70,9 @@ func (b *partBatch) apply(t *tenant, d *database, c *command.GraphWrite) Result 
 	if made.out != nil {
 		b.writes.store(made.out, b.records.Space(d.place.tenant, d.place.database).Layer(s.layer, s.from), base.records)
 	}
-	s.next, s.meta, s.graph = s.next+1, made.meta, nil
+	s.next++
+	s.meta = made.meta
+	s.graph = nil
 	if made.resident && made.out != nil {
 		s.graph = made.out.Graph
 		b.residency.accountStaged(d)
@@ -115,7 +117,8 @@ func (b *partBatch) stagedBase(d *database) writeBase {
 // version.
 func (b *partBatch) finish(d *database) {
 	s := d.layers.staged
-	d.layers.over, d.layers.staged = append(slices.Clone(d.layers.over), s.layer), nil
+	d.layers.over = append(slices.Clone(d.layers.over), s.layer)
+	d.layers.staged = nil
 	graph.WriteMeta(b.databases.space(d), s.meta)
 	d.storeLayers(b.records.System())
 	b.databases.setPending(d, &version{meta: s.meta, index: b.entry, graph: s.graph})

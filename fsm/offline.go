@@ -126,7 +126,8 @@ func (o *Offline) Fork(f Fork) (term uint64, err error) {
 	return term, catchFatal(func() {
 		b := o.begin()
 		defer b.release()
-		b.entry, b.term = b.entry+1, term
+		b.entry++
+		b.term = term
 		b.cluster.fork(f)
 		b.restores.pauseAllRoles()
 		b.commit()

@@ -36,7 +36,8 @@ func (b *tenantBatch) setPlans(c *command.SetPlans) Result {
 	if err := c.Table.Check(); err != nil {
 		return Result{Err: &command.InvalidError{Err: err}}
 	}
-	b.state.plans, b.registryChanged = c.Table, true
+	b.state.plans = c.Table
+	b.registryChanged = true
 	b.records.System().Set(store.Cluster, plansSuffix, encodeSystemRecord(planTableFields, b.state.planFields))
 	return Result{}
 }

@@ -21,7 +21,8 @@ type quotaBatch struct {
 
 // usageAfterWrite returns the tenant's usage once a write has given a database a size, and an error if it may not grow to that.
 func (b *quotaBatch) usageAfterWrite(t *tenant, d *database, c *command.GraphWrite, after graph.Meta) (tenancy.Usage, error) {
-	before, used := d.current().meta, t.usage.working
+	before := d.current().meta
+	used := t.usage.working
 	if set := t.setOf(d.Number); set != nil {
 		return used, checkPreparedSize(set.member(d.Number), after.Bytes)
 	}

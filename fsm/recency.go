@@ -110,7 +110,8 @@ func (r *recency) newestFirst(visit func(number uint64) bool) {
 func (r *recency) rerank() {
 	for next := r.moved.Swap(nil); next != nil; {
 		memory := next
-		next, memory.below = memory.below, nil
+		next = memory.below
+		memory.below = nil
 		memory.stacked.Store(false) // before used is read, so that a later use stacks it again
 		if r.take(memory) {
 			memory.rank.used = memory.used.Load()

@@ -39,7 +39,8 @@ func (m *StateMachine) Reclaimer() *Reclaimer { return m.reclaimer }
 func (r *Reclaimer) TakeDeletions() (taken Deletions) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	taken, r.deleted = r.deleted, Deletions{}
+	taken = r.deleted
+	r.deleted = Deletions{}
 	return taken
 }
 
@@ -47,7 +48,8 @@ func (r *Reclaimer) note(d Deletions) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.deleted.Last != 0 {
-		d.FirstMs, d.Replaced = r.deleted.FirstMs, d.Replaced || r.deleted.Replaced
+		d.FirstMs = r.deleted.FirstMs
+		d.Replaced = d.Replaced || r.deleted.Replaced
 	}
 	r.deleted = d
 }

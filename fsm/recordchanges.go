@@ -64,7 +64,8 @@ func (b *cellBatch) recordHubStatus(record tenancy.Record, status tenancy.Accoun
 	case status == tenancy.StatusActive:
 		b.endHolds(&record, tenancy.FactHubSuspension)
 	default:
-		if b.beginHold(&record, b.newHold(tenancy.FactHubSuspension, 0)); !b.hubHasNoStatuses() {
+		b.beginHold(&record, b.newHold(tenancy.FactHubSuspension, 0))
+		if !b.hubHasNoStatuses() {
 			b.endHolds(&record, tenancy.FactSuspension)
 		}
 	}
@@ -74,7 +75,8 @@ func (b *cellBatch) recordHubStatus(record tenancy.Record, status tenancy.Accoun
 
 // recordDeletion precedes the deletion of a tenant. A restored home adds a hold, since its copy may be an outdated one.
 func (b *batchContext) recordDeletion(id tenancy.ID) {
-	record, history := b.readRecord(id), &b.state.cluster.history
+	record := b.readRecord(id)
+	history := &b.state.cluster.history
 	if b.state.cells.Self <= tenancy.HomeCell && b.term > history.Term && (id.Number() < history.FirstTenant || b.mayBeStandIn(record)) {
 		b.beginHold(&record, b.newHold(tenancy.FactDeletion, 0))
 	}
@@ -101,8 +103,11 @@ func (r *roster) settlementOf(id tenancy.ID) (s settlement, differs bool) {
 	if !known || !r.hasData(id) || !t.phase().Serves() {
 		return s, false
 	}
-	record, account, hubStatus := r.facts(id), t.account, r.hubStatus(t.account)
-	s.name, s.status = account.Name, account.Status
+	record := r.facts(id)
+	account := t.account
+	hubStatus := r.hubStatus(t.account)
+	s.name = account.Name
+	s.status = account.Status
 	if name, named := record.Name(); named && !name.Ended {
 		s.name = name.Name
 	} else if named && withoutSubstitute(id, account.Name) == account.Name {
@@ -132,7 +137,8 @@ func (d Directory) Unsettled(id tenancy.ID) (bool, error) {
 func (b *tenantBatch) settle(id tenancy.ID) {
 	r := b.roster()
 	s, differs := r.settlementOf(id)
-	if b.must(r.err); !differs {
+	b.must(r.err)
+	if !differs {
 		return
 	}
 	if !b.claimName(id, s.name) {
@@ -142,7 +148,8 @@ func (b *tenantBatch) settle(id tenancy.ID) {
 		b.amendAccount(holder, Unnamed(holder.account.ID, s.name), holder.account.Status)
 	}
 	t, _ := b.state.tenants.Get(id.Number())
-	if b.amendAccount(t, s.name, s.status); s.suspendsUser {
+	b.amendAccount(t, s.name, s.status)
+	if s.suspendsUser {
 		b.cells.suspendUser(id)
 	}
 }
@@ -155,7 +162,8 @@ func (b *keyBatch) regainKeys(id tenancy.ID) {
 	for _, key := range b.readRecord(id).UnrevokedKeys() {
 		own, known := b.state.keys.Get(key.ID)
 		_, final, err := readAnyRevocation(b.records.System().System, tenancy.RouteOfKey(key.ID))
-		if b.must(err); !final && !b.expired(key.ExpiresAtMs) && (!known || own.Tenant == id && own.RevokedAtMs == 0 && key.RevokedAtMs != 0) {
+		b.must(err)
+		if !final && !b.expired(key.ExpiresAtMs) && (!known || own.Tenant == id && own.RevokedAtMs == 0 && key.RevokedAtMs != 0) {
 			b.must(b.set(&key))
 		}
 	}
@@ -171,7 +179,8 @@ func (b *moveBatch) recordArrival(id tenancy.ID, epoch uint64) {
 // amendAccount changes an account, and not its record. It keeps the name if another tenant has the new one.
 func (b *tenantBatch) amendAccount(t *tenant, name string, status tenancy.AccountStatus) {
 	account := *t.account
-	if account.Status = status; b.claimName(account.ID, name) {
+	account.Status = status
+	if b.claimName(account.ID, name) {
 		b.state.names.Delete(account.Name)
 		b.state.names.Set(name, account.ID.Number())
 		account.Name = name

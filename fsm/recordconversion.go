@@ -12,12 +12,14 @@ import (
 
 // converted returns the record that a cluster's other state stands for.
 func (r *roster) converted(id tenancy.ID) tenancy.Record {
-	record, stamp := tenancy.Record{Tenant: id}, r.status(id)
+	record := tenancy.Record{Tenant: id}
+	stamp := r.status(id)
 	t, known := r.tenants.Get(id.Number())
 	if known {
 		record.Identity = tenancy.IdentityOf(t.account)
 	}
-	owned, p := known && r.hasData(id) && t.phase().Owns(), r.placement(id)
+	owned := known && r.hasData(id) && t.phase().Owns()
+	p := r.placement(id)
 	switch {
 	case owned:
 		record.Complete = !r.cells.Unconfirmed && r.level >= command.LevelIdentities
@@ -30,7 +32,8 @@ func (r *roster) converted(id tenancy.ID) tenancy.Record {
 	}
 	if !owned || p.Epoch > t.residenceOrZero().Epoch {
 		facts, err := readFacts(r.sys, id)
-		if r.note(err); facts.Name != "" {
+		r.note(err)
+		if facts.Name != "" {
 			name := NameFact(id, facts.Name, max(2, p.RevisionMs))
 			name.Ended = name.Ended || !slices.Contains(p.Routes, name.ID)
 			record.Add(name)

@@ -47,7 +47,8 @@ type claim struct {
 // listedHolders returns the tenants that have had a name last, beginning with the latest. A full record may have forgotten the name since.
 func (r *roster) listedHolders(name string) (ids []tenancy.ID) {
 	raw, found, err := r.sys.Read(store.Directory, nameHoldersSuffix(name))
-	if r.note(err); found {
+	r.note(err)
+	if found {
 		r.note(decodeSystemRecord(raw, 1, nameHoldersCodec(&ids)))
 	}
 	return ids
@@ -102,13 +103,15 @@ func (d Directory) LastUse(name string) (NameUse, error) {
 }
 
 func (r *roster) lastUse(name string) (last NameUse) {
-	holder, claims := r.nameHolder(name), r.claimsOn(name)
+	holder := r.nameHolder(name)
+	claims := r.claimsOn(name)
 	if slices.ContainsFunc(claims, func(c claim) bool { return c.record.Tenant == holder }) {
 		return NameUse{Tenant: holder, Present: true}
 	}
 	_, forgotten, err := r.sys.Read(store.Directory, laterNameSuffix(name))
 	r.note(err)
-	if last.Forgotten = forgotten; len(claims) > 0 {
+	last.Forgotten = forgotten
+	if len(claims) > 0 {
 		last.Tenant = claims[0].record.Tenant
 		return last
 	}
@@ -143,13 +146,15 @@ func (b *directoryBatch) routeName(name string) {
 	if b.state.cells.Self != tenancy.HomeCell || !b.atLevel(command.LevelIdentities) {
 		return
 	}
-	r, route := b.roster(), tenancy.RouteOfName(name)
+	r := b.roster()
+	route := tenancy.RouteOfName(name)
 	holder := r.route(route)
 	keepers := slices.DeleteFunc(r.claimsOn(name), func(c claim) bool {
 		last, _ := c.record.Name()
 		return last != c.Fact || !r.standing(c.record.Tenant).Exists() || !r.stands(&c.record, c.Fact)
 	})
-	if b.must(r.err); len(keepers) == 0 || slices.ContainsFunc(keepers, func(c claim) bool { return c.record.Tenant == holder }) {
+	b.must(r.err)
+	if len(keepers) == 0 || slices.ContainsFunc(keepers, func(c claim) bool { return c.record.Tenant == holder }) {
 		return
 	}
 	p := b.placement(keepers[0].record.Tenant)
@@ -187,7 +192,8 @@ func (b *batchContext) grantClaimedName(news *tenancy.Record) {
 	r := b.roster()
 	known, _ := r.storedRecord(news.Tenant).Named(name.Name)
 	claimed := known.AtMs < name.AtMs && r.route(name.ID) == news.Tenant
-	if b.must(r.err); claimed {
+	b.must(r.err)
+	if claimed {
 		b.grantName(news)
 	}
 }

@@ -37,7 +37,8 @@ func recordCodec(r *tenancy.Record) func(*fields.Codec) {
 func (r *roster) storedRecord(id tenancy.ID) tenancy.Record {
 	record := tenancy.Record{Tenant: id}
 	raw, found, err := r.sys.Read(store.Directory, tenantKeyed(recordPrefix, id))
-	if r.note(err); found {
+	r.note(err)
+	if found {
 		r.note(decodeSystemRecord(bytes.Clone(raw), command.RecordFields, recordCodec(&record)))
 	}
 	return record
@@ -67,11 +68,14 @@ func (r *roster) record(id tenancy.ID) tenancy.Record {
 		return cmp.Compare(max(b.CreatedAtMs, b.RevokedAtMs), max(a.CreatedAtMs, a.RevokedAtMs))
 	})
 	var news tenancy.Record
-	record, taken := r.facts(id), map[bool]int{}
+	record := r.facts(id)
+	taken := map[bool]int{}
 	for _, key := range keys {
-		route, ended := tenancy.RouteOfKey(key.ID), key.RevokedAtMs != 0
+		route := tenancy.RouteOfKey(key.ID)
+		ended := key.RevokedAtMs != 0
 		news.Keys = append(news.Keys, route)
-		if taken[ended]++; taken[ended] > newestKeys {
+		taken[ended]++
+		if taken[ended] > newestKeys {
 			continue
 		}
 		if known, found := record.Find(tenancy.FactKey, route); !found || known.Epoch != key.AuthVersion || known.Ended != ended || known.Key == "" {
@@ -101,7 +105,9 @@ func (d Directory) Record(id tenancy.ID) (tenancy.Record, error) {
 // A file must carry them, since the service that imports it may know them as working keys.
 func (d Directory) RevokedKeys(id tenancy.ID) ([]tenancy.Route, error) {
 	return consult(d, func(r *roster) []tenancy.Route {
-		record, own, ended := r.record(id), map[tenancy.Route]*tenancy.KeyRecord{}, map[tenancy.Route]bool{}
+		record := r.record(id)
+		own := map[tenancy.Route]*tenancy.KeyRecord{}
+		ended := map[tenancy.Route]bool{}
 		for _, keyID := range valuesOf(r.tenantKeys, id.Number()) {
 			own[tenancy.RouteOfKey(keyID)], _ = r.keys.Get(keyID)
 		}
@@ -143,7 +149,8 @@ func (r *roster) verdict(id tenancy.ID) tenancy.Record {
 			}
 		}
 		for _, fact := range theirs.Facts {
-			if fact.Key = ""; fact.Kind == tenancy.FactKey && fact.Name != "" && fact.Ended {
+			fact.Key = ""
+			if fact.Kind == tenancy.FactKey && fact.Name != "" && fact.Ended {
 				record.Add(fact)
 			}
 		}
@@ -176,7 +183,8 @@ func (d Directory) Lacks(news tenancy.Record) (bool, error) {
 // formerHolder returns the last tenant that has got a key, or zero.
 func (r *roster) formerHolder(key tenancy.Route) tenancy.ID {
 	raw, _, err := r.sys.Read(store.Directory, keyHolderSuffix(key))
-	if r.note(err); len(raw) != 8 {
+	r.note(err)
+	if len(raw) != 8 {
 		return tenancy.ID{}
 	}
 	return tenancy.IDFromNumber(binary.BigEndian.Uint64(raw))
@@ -239,10 +247,13 @@ func (b *batchContext) putRecord(news tenancy.Record) {
 	if !b.atLevel(command.LevelIdentities) || news.Tenant.IsZero() {
 		return
 	}
-	r, sys, id := b.roster(), b.records.System(), news.Tenant
+	r := b.roster()
+	sys := b.records.System()
+	id := news.Tenant
 	before := r.storedRecord(id)
 	record := before.Merged(news)
-	if b.must(r.err); record.Equal(before) {
+	b.must(r.err)
+	if record.Equal(before) {
 		return
 	}
 	sys.Set(store.Directory, tenantKeyed(recordPrefix, id), encodeSystemRecord(command.RecordFields, recordCodec(&record)))
@@ -287,7 +298,8 @@ func (b *tenantBatch) mergeRecords(c *command.MergeRecords) Result {
 		if !c.Settle || !news.Complete { // otherwise it has the conversion, and a second one would seem newer
 			news = b.readRecord(news.Tenant).Merged(news)
 		}
-		if b.putRecord(news); c.Settle {
+		b.putRecord(news)
+		if c.Settle {
 			b.settle(news.Tenant)
 		}
 		if c.Settle && b.state.cells.Unconfirmed {

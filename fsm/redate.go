@@ -28,7 +28,8 @@ func (b *clockBatch) redate(back Rewind) {
 				continue
 			}
 			ahead := max(0, sets[i].sinceMs()-back.ToMs)
-			if sets[i].ExpiresAtMs -= ahead; sets[i].Retained() {
+			sets[i].ExpiresAtMs -= ahead
+			if sets[i].Retained() {
 				sets[i].AsOfMs -= ahead
 			}
 		}

@@ -84,9 +84,12 @@ func (m Recovery) Adopt(ctx context.Context, source io.Reader, repaired []Place,
 // memory and has no watches. On a fatal error it panics with a *fatalError.
 func (m Recovery) shadow(fresh *store.Store, st *state) *StateMachine {
 	config := m.config
-	config.Fatal, config.MemoryBudgetBytes = nil, shadowBudgetBytes
+	config.Fatal = nil
+	config.MemoryBudgetBytes = shadowBudgetBytes
 	shadow := newMachine(config)
-	shadow.store, shadow.state, shadow.isShadow = fresh, st, true
+	shadow.store = fresh
+	shadow.state = st
+	shadow.isShadow = true
 	applied, _ := fresh.Applied()
 	shadow.expiries.reset()
 	shadow.publishAll(applied)

@@ -50,7 +50,8 @@ func (b *idempotencyBatch) recordRequest(c *command.RecordRequest, tenants *tena
 			b.must(err)
 		}
 		if free && c.Step == command.StepFinish && t.idempotency.Count < MaxKeys {
-			record.Rows, record.Refusal = c.Response, c.Refusal
+			record.Rows = c.Response
+			record.Refusal = c.Refusal
 			b.put(t, write, record)
 		}
 	}

@@ -77,7 +77,8 @@ func (b *restoreBatch) prepareSet(t *tenant, c *command.PrepareRestore) Result {
 	earlier := t.preparedSet()
 	set := DatabaseSet{Only: c.Only, AsOfMs: c.AsOfMs, ExpiresAtMs: b.clock.timeOf(&c.Header) + PreparedLifeMs}
 	if earlier != nil && !earlier.Copy && t.preparesSame(earlier, c) {
-		set.ID, set.Members = earlier.ID, earlier.Members
+		set.ID = earlier.ID
+		set.Members = earlier.Members
 		b.put(t, append(t.setsWithout(set.ID), set), t.swaps())
 		return Result{Value: &set}
 	}
@@ -137,15 +138,19 @@ func checkPreparedSize(m *SetMember, bytes uint64) error {
 // usageAfterSwap returns what a tenant uses once databases of the given sizes have replaced those that a set covers. It
 // returns a quota error if a write could not grow the tenant by as much.
 func (b *restoreBatch) usageAfterSwap(t *tenant, s *DatabaseSet, sizes []tenancy.Usage) (tenancy.Usage, error) {
-	next, largestBefore, largest := t.usage.working, uint64(0), uint64(0)
+	next := t.usage.working
+	largestBefore := uint64(0)
+	largest := uint64(0)
 	for _, d := range t.replacedBy(s) {
 		before := usageOf(d.current().meta)
 		before.Databases = 1
-		next, largestBefore = replaced(next, before, tenancy.Usage{}), max(largestBefore, before.Bytes)
+		next = replaced(next, before, tenancy.Usage{})
+		largestBefore = max(largestBefore, before.Bytes)
 	}
 	for _, size := range sizes {
 		size.Databases = 1
-		next, largest = next.Plus(size), max(largest, size.Bytes)
+		next = next.Plus(size)
+		largest = max(largest, size.Bytes)
 	}
 	return next, b.quotas.check(t, t.usage.working, next, largestBefore, largest)
 }
@@ -171,7 +176,8 @@ func (b *restoreBatch) swap(c *command.SwapRestore) Result {
 	case set.Copy && t.restoreSets() >= MaxRetainedSets:
 		return Result{Err: ErrTooManySets}
 	}
-	incoming, outgoing := t.membersOf(set), t.replacedBy(set)
+	incoming := t.membersOf(set)
+	outgoing := t.replacedBy(set)
 	verified := func(d *database, stamp graph.VersionID) bool { return d.current().meta.Stamp == stamp }
 	if !set.Retained() && !slices.EqualFunc(incoming, c.Verified, verified) {
 		return Result{Err: ErrConflict}
@@ -265,7 +271,8 @@ func (b *restoreBatch) makeLive(d *database, replaced graph.Meta, pause graph.Ex
 	next.meta.Stamp = graph.VersionID{Term: b.term, Sequence: now.meta.Stamp.Sequence + swapSequenceGap}
 	next.meta.NextNode = max(now.meta.NextNode, replaced.NextNode)
 	next.meta.NextRelationship = max(now.meta.NextRelationship, replaced.NextRelationship)
-	next.meta.Expiry.Pause, next.meta.Expiry.Import = pause, 0
+	next.meta.Expiry.Pause = pause
+	next.meta.Expiry.Import = 0
 	if now.graph != nil {
 		next.graph = graph.WithExpiry(now.graph.Advanced(next.meta.Stamp, next.meta.NextNode, next.meta.NextRelationship), next.meta.Expiry)
 	}

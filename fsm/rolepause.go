@@ -44,9 +44,11 @@ func (b *restoreBatch) pauseAllRoles() {
 
 // pauseRoles writes the pauses without a new stamp, so that a node which has lost the database keeps the same one.
 func (b *restoreBatch) pauseRoles(d *database, state, replaced graph.State) {
-	now, space := d.current(), b.databases.space(d)
+	now := d.current()
+	space := b.databases.space(d)
 	changes, err := graph.PauseChangedRoles(now.meta.Stamp, state, replaced)
-	if b.must(err); changes.Count == 0 {
+	b.must(err)
+	if changes.Count == 0 {
 		return
 	}
 	out, err := graph.Apply(graph.Input{Reader: space, Meta: now.meta, Graph: now.graph, Changes: changes})

@@ -31,7 +31,8 @@ func (n *Integrity) ScrubAll() error {
 	defer n.env.handles.RUnlock()
 	n.scrub.mu.Lock()
 	defer n.scrub.mu.Unlock()
-	n.scrub.after, n.scrub.all = place{}, true
+	n.scrub.after = place{}
+	n.scrub.all = true
 	return n.scrub.end()
 }
 
@@ -64,7 +65,8 @@ func (n *Integrity) ScrubStep() (round bool, err error) {
 func (n *Integrity) scrubNext() (round bool, err error) {
 	d, round := n.nextToScrub()
 	if round {
-		n.scrub.after, n.scrub.all = place{}, false
+		n.scrub.after = place{}
+		n.scrub.all = false
 	}
 	if d == nil {
 		return round, nil
@@ -94,7 +96,8 @@ func (n *Integrity) nextToScrub() (found *database, round bool) {
 		if (n.scrub.all || d.unverified.Load() || d.published.Load().graph == nil) && d.restrictions().damage == nil {
 			return d, false
 		}
-		if skipped++; skipped == scrubStepDatabases {
+		skipped++
+		if skipped == scrubStepDatabases {
 			return nil, false
 		}
 	}
@@ -109,7 +112,8 @@ func (n *Integrity) finishScrub(err error) error {
 		}
 		return nil
 	}
-	found, at := damageOf(err), n.scrub.after
+	found := damageOf(err)
+	at := n.scrub.after
 	if found == nil {
 		return fmt.Errorf("scrub database %d of tenant %s: %w", at.database, at.tenant, err)
 	}

@@ -55,7 +55,8 @@ func (r *GraphCache) siblings(d *database) iter.Seq[*database] {
 func (r *GraphCache) siblingSizes(d *database) (sum siblingSizes) {
 	for one := range r.siblings(d) {
 		v := one.published.Load()
-		sum.all, sum.stored = sum.all+v.memoryBytes, sum.stored+v.meta.Bytes
+		sum.all += v.memoryBytes
+		sum.stored += v.meta.Bytes
 		if v.graph != nil {
 			sum.resident += v.memoryBytes
 			sum.required += graph.RequiredMemory(v.graph)
@@ -108,7 +109,8 @@ func (r *GraphCache) measure(d *database, own, most uint64) siblingSizes {
 			}
 		}
 		before := others.cold
-		if others = r.siblingSizes(d); others.cold >= before {
+		others = r.siblingSizes(d)
+		if others.cold >= before {
 			failed++
 		}
 	}
@@ -204,7 +206,8 @@ func (r *GraphCache) checkRefused(d *database) error {
 func (r *GraphCache) refuseLoad(d *database, found uint64) error {
 	v := d.published.Load().cold()
 	v.memoryBytes = max(v.memoryBytes, found)
-	d.refusedAt, d.refusedBytes = v.meta, found
+	d.refusedAt = v.meta
+	d.refusedBytes = found
 	d.published.Store(v)
 	return r.tooBig(d, found)
 }

@@ -96,7 +96,8 @@ func (b *cellBatch) stampOperatorStatus(account *tenancy.Account) {
 	if history := &b.state.cluster.history; b.term > history.Term && b.state.cells.Self <= tenancy.HomeCell { // a fork only repeats changes from the archive
 		restored = history.FirstEpoch
 	}
-	latest, hubStatus := b.status(account.ID), b.hubStatus(account)
+	latest := b.status(account.ID)
+	hubStatus := b.hubStatus(account)
 	if (latest.Status != account.Status || latest.ByHub()) && b.state.cells.LostAt(account.ID) == 0 {
 		b.stamp(account.ID, hubStatus, restored, true)
 	}
@@ -159,11 +160,13 @@ func (b *cellBatch) noteStatuses(c *command.NoteStatuses, directory *directoryBa
 // link notes that a tenant has taken the place of another. The first successor stays, since later ones are linked to that.
 func (b *cellBatch) link(predecessor, successor tenancy.ID) {
 	if later := b.status(successor); later.Predecessor.IsZero() {
-		later.Tenant, later.Predecessor = successor, predecessor
+		later.Tenant = successor
+		later.Predecessor = predecessor
 		b.setStatus(&later)
 	}
 	if earlier := b.status(predecessor); b.state.cells.Self == tenancy.HomeCell && earlier.Successor.IsZero() {
-		earlier.Tenant, earlier.Successor = predecessor, successor
+		earlier.Tenant = predecessor
+		earlier.Successor = successor
 		b.setStatus(&earlier)
 	}
 }

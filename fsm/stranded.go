@@ -19,7 +19,8 @@ func (b *directoryBatch) markStranded(p *Placement) {
 	if !b.atLevel(command.LevelIdentities) {
 		return
 	}
-	sys, suffix := b.records.System(), tenantKeyed(strandedPrefix, p.Tenant)
+	sys := b.records.System()
+	suffix := tenantKeyed(strandedPrefix, p.Tenant)
 	if b.isStranded(p) {
 		sys.Set(store.Directory, suffix, []byte{systemRecordFormat})
 	} else if _, marked, err := sys.Read(store.Directory, suffix); marked {
@@ -44,7 +45,8 @@ func (b *directoryBatch) routeLost(id tenancy.ID) {
 	if b.state.cells.Self != tenancy.HomeCell || !b.atLevel(command.LevelIdentities) || p.Cell != tenancy.HomeCell || p.Deleted() {
 		return
 	}
-	record, had := b.readRecord(id), routeSet(p.Routes)
+	record := b.readRecord(id)
+	had := routeSet(p.Routes)
 	for _, key := range record.Keys {
 		if !had[key] && len(p.Routes) < command.MaxRoutes && b.placementOf(key).Cell == 0 {
 			p.Routes = append(p.Routes, key)
@@ -82,7 +84,8 @@ func (d Directory) Stranded(limit int) (first []tenancy.ID, all int, err error) 
 		if len(rest) != 8 {
 			return fields.Malformed("the mark of a lost tenant in %d bytes", len(rest))
 		}
-		if all++; all <= limit {
+		all++
+		if all <= limit {
 			first = append(first, tenancy.IDFromNumber(binary.BigEndian.Uint64(rest)))
 		}
 		return nil

@@ -177,7 +177,9 @@ func (b *streamBatch) trimTenant(t *tenant, written *database, lastWrite uint64)
 				bytes = lastWrite - min(lastWrite, d.stream.offset)
 			}
 			if replaced := t.isRetained(d.Number); bytes > 0 && (replaced && !isReplaced || replaced == isReplaced && bytes > most) {
-				longest, most, isReplaced = d, bytes, replaced
+				longest = d
+				most = bytes
+				isReplaced = replaced
 			}
 		}
 		if total <= quota || longest == nil {
@@ -268,7 +270,8 @@ func (b *streamBatch) trim(d *database, now graph.Capture, goes func(graph.Event
 // keepFrom notes the oldest record of a stream.
 func (b *streamBatch) keepFrom(d *database, first uint64, now graph.Capture) {
 	s, trimMs := d.stream, int64(0)
-	s.first, s.offset = first, now.Bytes
+	s.first = first
+	s.offset = now.Bytes
 	if first < now.End.Number {
 		head, _ := b.head(d, first)
 		s.offset = head.Offset
@@ -279,7 +282,8 @@ func (b *streamBatch) keepFrom(d *database, first uint64, now graph.Capture) {
 
 func (b *streamBatch) schedule(d *database, trimMs int64) {
 	b.state.streamTrims.Delete(streamTrim{d.stream.trimMs, d})
-	if d.stream.trimMs = trimMs; trimMs != 0 {
+	d.stream.trimMs = trimMs
+	if trimMs != 0 {
 		b.state.streamTrims.Set(streamTrim{trimMs, d})
 	}
 }
@@ -309,7 +313,8 @@ func (b *streamBatch) forget(d *database) {
 // save stores the streams that the batch has changed.
 func (b *streamBatch) save() {
 	for _, d := range b.touched {
-		if d.stream.unsaved = false; d.dropped {
+		d.stream.unsaved = false
+		if d.dropped {
 			b.records.System().Delete(store.Streams, databaseSuffix(d.place))
 		} else {
 			b.records.System().Set(store.Streams, databaseSuffix(d.place), encodeSystemRecord(streamFields, d.stream.fields))

@@ -63,7 +63,8 @@ var errStopLoading = errors.New("scan stopped early")
 // firstSystemRecord returns copies of the first record of a kind whose suffix is at least from, or nil.
 func firstSystemRecord(sys store.System, kind store.SystemKind, from []byte) (suffix, value []byte, err error) {
 	err = sys.Scan(kind, from, func(s, v []byte) error {
-		suffix, value = bytes.Clone(s), bytes.Clone(v)
+		suffix = bytes.Clone(s)
+		value = bytes.Clone(v)
 		return errStopLoading
 	})
 	if errors.Is(err, errStopLoading) {

@@ -75,15 +75,18 @@ func (t *Tap) Take() (Tapped, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	taken := t.tapped
-	t.tapped, t.sizeBytes = Tapped{}, 0
+	t.tapped = Tapped{}
+	t.sizeBytes = 0
 	return taken, t.err
 }
 
 func (t *Tap) add(sizeBytes int, add func(*Tapped)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.sizeBytes += sizeBytes; t.sizeBytes > maxTapBytes || t.err != nil {
-		t.tapped, t.err = Tapped{}, ErrTapOverflow
+	t.sizeBytes += sizeBytes
+	if t.sizeBytes > maxTapBytes || t.err != nil {
+		t.tapped = Tapped{}
+		t.err = ErrTapOverflow
 		return
 	}
 	add(&t.tapped)

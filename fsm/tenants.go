@@ -93,7 +93,8 @@ func (b *tenantBatch) adopt(c *command.AdoptTenant) Result {
 	if _, used := b.state.tenants.Get(account.ID.Number()); used || account.ID.Number() > maxAdoptedNumber {
 		account.ID = tenancy.ID{}
 	}
-	account.UserID, account.Status = "", tenancy.StatusActive
+	account.UserID = ""
+	account.Status = tenancy.StatusActive
 	if _, err := b.add(&account); err != nil {
 		return Result{Err: err}
 	}
@@ -116,7 +117,8 @@ func (b *tenantBatch) add(account *tenancy.Account) (_ *tenancy.Account, err err
 			return nil, err
 		}
 	}
-	account.ID, account.CreatedAtMs = tenancy.IDFromNumber(cmp.Or(account.ID.Number(), b.state.clock.nextTenant)), b.state.clock.logTimeMs
+	account.ID = tenancy.IDFromNumber(cmp.Or(account.ID.Number(), b.state.clock.nextTenant))
+	account.CreatedAtMs = b.state.clock.logTimeMs
 	b.giveIdentity(account)
 	t, err := b.insert(account, residence)
 	if err != nil {
@@ -133,7 +135,8 @@ func (b *tenantBatch) add(account *tenancy.Account) (_ *tenancy.Account, err err
 
 // insert creates a tenant without databases, and replaces the tombstone if the tenant was in this cell before.
 func (b *tenantBatch) insert(account *tenancy.Account, residence *tenancy.Ownership) (*tenant, error) {
-	number, t := account.ID.Number(), newTenant(account)
+	number := account.ID.Number()
+	t := newTenant(account)
 	if old, known := b.state.tenants.Get(number); known {
 		if old.importing() {
 			b.moves.restores.deleteSet(old, old.preparedSet())
@@ -165,7 +168,10 @@ func (b *tenantBatch) update(c *command.UpdateTenant) Result {
 		return Result{Err: ErrTenantUnknown}
 	}
 	old, next := t.account, c.Account
-	next.CreatedAtMs, next.UserID, next.Identity, next.Admission = old.CreatedAtMs, old.UserID, old.Identity, old.Admission
+	next.CreatedAtMs = old.CreatedAtMs
+	next.UserID = old.UserID
+	next.Identity = old.Identity
+	next.Admission = old.Admission
 	if next.Status != tenancy.StatusDeleted && next.LimitVersion < old.LimitVersion {
 		return Result{Err: ErrConflict}
 	}
@@ -259,7 +265,8 @@ func (b *tenantBatch) dropData(t *tenant) *tenant {
 	account := *t.account
 	account.Status = tenancy.StatusDeleted
 	gone := newTenant(&account)
-	gone.nextDatabase, gone.residence = t.nextDatabase, t.residence
+	gone.nextDatabase = t.nextDatabase
+	gone.residence = t.residence
 	gone.usage.publish()
 	b.must(b.set(gone))
 	b.state.names.Delete(account.Name)
@@ -289,7 +296,8 @@ func (b *tenantBatch) markChanged(id tenancy.ID) { b.changed = append(b.changed,
 
 // setUsage sets a tenant's usage, which readers see once the batch is committed.
 func (b *tenantBatch) setUsage(t *tenant, usage tenancy.Usage) {
-	t.usage.working, b.used = usage, append(b.used, t.usage)
+	t.usage.working = usage
+	b.used = append(b.used, t.usage)
 }
 
 func (b *tenantBatch) publishUsage() {

@@ -34,7 +34,8 @@ func (m *StateMachine) Time() Time {
 	if !t.Begun() {
 		return Time{SettledMs: logTime, ElapsedMs: logTime, RevisionMs: logTime}
 	}
-	age, left := time.Since(p.at).Milliseconds(), int64(ProvisionalMs)
+	age := time.Since(p.at).Milliseconds()
+	left := int64(ProvisionalMs)
 	if due := t.DueMs(); due != 0 {
 		left = max(0, due-t.ElapsedMs-age)
 	}
@@ -106,7 +107,8 @@ func (b *clockBatch) read(entry []byte) {
 func (b *clockBatch) timeMoved(back Rewind) {
 	before := b.state.clock.logTimeMs
 	b.state.clock.logTimeMs = b.state.clock.time.NowMs
-	if b.nowMs = b.state.clock.logTimeMs; back.ToMs != 0 {
+	b.nowMs = b.state.clock.logTimeMs
+	if back.ToMs != 0 {
 		b.redate(back)
 	}
 	if b.nowMs-before > ProvisionalMs && ledger.PeriodOf(b.nowMs) > ledger.PeriodOf(before) {
@@ -123,7 +125,8 @@ func (b *clockBatch) advance(timeMs int64) {
 		}
 		clock.logTimeMs = max(clock.logTimeMs, timeMs)
 	}
-	if b.nowMs = clock.logTimeMs; clock.time.Begun() && !b.agreed { // cluster time may have missed an outage
+	b.nowMs = clock.logTimeMs
+	if clock.time.Begun() && !b.agreed { // cluster time may have missed an outage
 		b.nowMs = max(b.nowMs, timeMs)
 	}
 }

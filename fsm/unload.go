@@ -52,7 +52,8 @@ func (r *GraphCache) unloadRetained(nowMs int64) {
 // room for a set. A set is prepared while all live databases are served, and a retained one stands in for those that it
 // would replace.
 func (t *tenant) sharesMemory(d, other *database) bool {
-	own, others := t.setOf(d.Number), t.setOf(other.Number)
+	own := t.setOf(d.Number)
+	others := t.setOf(other.Number)
 	if others != nil {
 		return own == others
 	}

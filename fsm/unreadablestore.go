@@ -50,7 +50,8 @@ func (m Recovery) enterUnreadable(index uint64, why error) {
 	seen := &Registry{tenants: ordered.NewMap[uint64, *tenant](), keys: ordered.NewMap[string, *tenancy.KeyRecord](), tenantKeys: newMultimap[uint64, string]()}
 	seen.users, seen.cells = ordered.NewMap[string, uint64](), newCells()
 	if now.registry != nil {
-		seen.tenants, seen.living = now.registry.tenants, now.registry.living
+		seen.tenants = now.registry.tenants
+		seen.living = now.registry.living
 	}
 	now.registry = seen
 	seen.tenants.Scan(func(_ uint64, t *tenant) bool {
@@ -66,7 +67,8 @@ func (m Recovery) enterUnreadable(index uint64, why error) {
 	m.offers.drop()
 	m.integrity.voted.forget()
 	m.watches.EndAll(OutcomeSnapshot, now.clock.term)
-	now.clock.term, now.clock.termIndex = 0, 0
+	now.clock.term = 0
+	now.clock.termIndex = 0
 	m.show(&now)
 	if err := m.live.Abandon(); err != nil {
 		m.config.Logger.Warn("could not mark the store as damaged: the next start will open it again", "error", err.Error())

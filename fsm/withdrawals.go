@@ -95,7 +95,8 @@ func (o *Offline) WithdrawnBy(later *LaterState) (w Withdrawals, err error) {
 
 // recordedTenants returns the tenants that the cluster has served, or of which it knows a record, a status or a name, in their order.
 func (l *LaterState) recordedTenants() (ids []tenancy.ID, err error) {
-	d, ids := l.Directory(), slices.SortedFunc(maps.Keys(l.witnessed), tenancy.ID.Compare)
+	d := l.Directory()
+	ids = slices.SortedFunc(maps.Keys(l.witnessed), tenancy.ID.Compare)
 	for _, t := range d.machine.Registry().tenants.Values() {
 		if t.phase().Owns() && (!t.dropped() || tenancy.IdentityOf(t.account) != "") {
 			ids = append(ids, t.account.ID)
@@ -131,11 +132,13 @@ func (d Directory) allRevocations() (map[tenancy.Route]command.Revocation, error
 
 func (w *Withdrawals) compareTenant(restored, later *roster, record tenancy.Record, isElsewhere bool) {
 	id := record.Tenant
-	before, now := restored.record(id), laterRecord{Record: record}
+	before := restored.record(id)
+	now := laterRecord{Record: record}
 	now.endedByHub = now.Held(tenancy.FactHubSuspension)
 	if t, known := later.tenants.Get(id.Number()); known && t.phase().Owns() && !isElsewhere {
 		hubStatus := later.hubStatus(t.account)
-		userEnded, active := hubStatus != "" && hubStatus != tenancy.StatusActive, t.account.Status == tenancy.StatusActive
+		userEnded := hubStatus != "" && hubStatus != tenancy.StatusActive
+		active := t.account.Status == tenancy.StatusActive
 		now.served = !t.dropped()
 		now.resumed = userEnded && active
 		now.endedByHub = userEnded && !active

@@ -34,7 +34,8 @@ func takeBackFromHeirs(restored, later *roster, records map[tenancy.ID]*tenancy.
 	if len(heirs) == 0 {
 		return
 	}
-	record, last := records[id], heirs[len(heirs)-1]
+	record := records[id]
+	last := heirs[len(heirs)-1]
 	for _, hold := range records[last].Holds() {
 		record.Add(inheritHold(last, hold))
 	}

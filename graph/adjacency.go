@@ -115,7 +115,8 @@ func (p *edgePage) fill(_ []uint64, pages []*edgePage) {
 	for _, q := range pages {
 		q.eachMoved(q.live(), &p.layout, func(from, to uint64) {
 			a := q.at(uint(from))
-			if lists[to] = a.list; a.hub != nil {
+			lists[to] = a.list
+			if a.hub != nil {
 				p.addHub(uint(to), a.hub)
 			}
 		})
@@ -203,7 +204,8 @@ func (p *edgePage) addHub(slot uint, h *hub) {
 func (p *edgePage) ownHub(slot uint) *hub {
 	at := rank(p.inHubs, slot)
 	h := p.hubs[at]
-	if p.held -= h.memory(); h.token != p.token {
+	p.held -= h.memory()
+	if h.token != p.token {
 		h = new(*h)
 		p.hubs[at], h.token = h, p.token
 	}
@@ -223,9 +225,11 @@ func (p *edgePage) addToHub(slot uint, self NodeID, edges ...edge) {
 
 func (p *edgePage) removeFromHub(slot uint, self NodeID, e edge) {
 	h := p.ownHub(slot)
-	if h.remove(e, self); h.len() <= maxLeafEdges {
+	h.remove(e, self)
+	if h.len() <= maxLeafEdges {
 		at := rank(p.inHubs, slot)
-		p.hubs, p.inHubs = slices.Delete(p.hubs, at, at+1), p.inHubs&^(1<<slot)
+		p.hubs = slices.Delete(p.hubs, at, at+1)
+		p.inHubs = p.inHubs &^ (1 << slot)
 		p.setList(slot, h.list(self))
 		return
 	}

@@ -59,11 +59,13 @@ func Apply(in Input) (*Output, error) {
 		m.end()
 		idleMutations.Put(m)
 	}()
-	out, before := &Output{base: in.Graph, made: of}, of.g.names
+	out := &Output{base: in.Graph, made: of}
+	before := of.g.names
 	m.log = &out.log
 	m.search.base = in.Graph
 	m.search.pacer.Pause = in.Pause
-	m.g.meta.Stamp, m.g.namesUsed = in.Changes.Stamp, false
+	m.g.meta.Stamp = in.Changes.Stamp
+	m.g.namesUsed = false
 	if err := m.applyAll(in.Changes); err != nil {
 		return nil, err
 	}
@@ -76,7 +78,8 @@ func Apply(in Input) (*Output, error) {
 		return nil, err
 	}
 	out.findNames(&before, in.Changes.Strings)
-	if out.Meta = m.g.meta; m.cold == nil {
+	out.Meta = m.g.meta
+	if m.cold == nil {
 		out.Graph = m.g
 	} else {
 		out.Cold = (*ColdSchema)(m.g)

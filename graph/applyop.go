@@ -108,9 +108,11 @@ func (m *mutation) applySchema(t *stringTable, o *op) error {
 
 // index returns the definition that the creation of an index, or of a constraint with one, contains.
 func (o *op) index(strings []string) IndexDefinition {
-	d, over := IndexDefinition{Name: strings[o.names[0]], Entity: o.entity}, 1
+	d := IndexDefinition{Name: strings[o.names[0]], Entity: o.entity}
+	over := 1
 	if o.code == opCreateSearch {
-		d.Kind, over = o.search.kind, o.search.over
+		d.Kind = o.search.kind
+		over = o.search.over
 		d.loadSettings(o.search.settings)
 	}
 	for i, ref := range o.names[1:] {

@@ -25,7 +25,8 @@ func (s *ColdSchema) MemoryBytes() uint64 { return (*Graph)(s).MemoryBytes() }
 // loadCold returns a version that has only names, schema and state. It reads them, unless known is of the same version.
 func loadCold(r Reader, meta Meta, known *ColdSchema) (*Graph, *coldRecords, error) {
 	g := Empty()
-	if g.meta = meta; known != nil && known.meta == meta {
+	g.meta = meta
+	if known != nil && known.meta == meta {
 		g.names = known.names
 		g.schema = known.schema
 		g.state = known.state

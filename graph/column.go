@@ -69,21 +69,25 @@ func (g *Graph) Columns() Columns { return Columns{g} }
 
 // Column returns a column, for one scan of the label's Segments.
 func (g Columns) Column(l Label, key PropertyKey, form ColumnForm) *Column {
-	all, name := g.columns, columnName{l, key, form}
+	all := g.columns
+	name := columnName{l, key, form}
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	all.clock++
 	if i := slices.IndexFunc(all.list, func(c *Column) bool { return c.name == name }); i >= 0 {
 		c := all.list[i]
-		if c.prune(g.Graph); !c.worn() {
-			c.used, all.list = all.clock, append(slices.Delete(all.list, i, i+1), c)
+		c.prune(g.Graph)
+		if !c.worn() {
+			c.used = all.clock
+			all.list = append(slices.Delete(all.list, i, i+1), c)
 			return c
 		}
 		all.drop(i)
 	}
 	c := &Column{name: name, used: all.clock}
 	if len(all.list) < maxColumns || all.dropIdle() {
-		c.cells, c.dictionary.codes = map[uint64]*Cells{}, map[string]uint16{}
+		c.cells = map[uint64]*Cells{}
+		c.dictionary.codes = map[string]uint16{}
 		all.list = append(all.list, c)
 		all.account(c, emptyColumnBytes)
 	}
@@ -207,6 +211,7 @@ func (all *columns) dropIdle() bool {
 func (all *columns) drop(i int) {
 	c := all.list[i]
 	all.account(c, 0)
-	c.cells, c.dictionary = nil, dictionary{}
+	c.cells = nil
+	c.dictionary = dictionary{}
 	all.list = slices.Delete(all.list, i, i+1)
 }

@@ -17,7 +17,8 @@ func (g *Graph) compactor() compactor { return compactor{g} }
 
 // compact frees the memory that the writes since its last call have left unused.
 func (g compactor) compact() {
-	sparseNodes, sparseRelationships := g.sparseIDs(NodeEntity), g.sparseIDs(RelationshipEntity)
+	sparseNodes := g.sparseIDs(NodeEntity)
+	sparseRelationships := g.sparseIDs(RelationshipEntity)
 	// Sets and adjacency follow their entities. Among dense ids they stay dense, which is quicker to read and to add to.
 	for _, p := range compactSpine(&g.nodes, g.token, true) {
 		sparseNodes = true
@@ -79,7 +80,8 @@ func compactSpine[P any, Page idPage[P]](s *spine[P], token uint64, merge bool) 
 		return nil
 	}
 	c := compaction[P, Page]{token: token, merges: merge}
-	if c.branch(s, rootOf(&s.radix)); s.pages == 0 {
+	c.branch(s, rootOf(&s.radix))
+	if s.pages == 0 {
 		*s = spine[P]{}
 	}
 	return c.merged
@@ -89,7 +91,8 @@ func (c *compaction[P, Page]) branch(s *spine[P], at position) {
 	for dirty := at.dirty; dirty != 0; dirty &= dirty - 1 {
 		i := uint64(bits.TrailingZeros16(dirty))
 		if below := at.below(i); below.branch != nil {
-			if c.branch(s, below); !below.covers(s.tail) {
+			c.branch(s, below)
+			if !below.covers(s.tail) {
 				collapse(&s.radix, at, i)
 			}
 		} else if at.entries[i] != nil {
@@ -149,11 +152,13 @@ func (c *compaction[P, Page]) merge(s *spine[P], at position, around int) {
 	if pages < 2 {
 		return
 	}
-	ids, from := make([]uint64, 0, load), make([]*P, 0, pages)
+	ids := make([]uint64, 0, load)
+	from := make([]*P, 0, pages)
 	for i := first; i <= last; i++ {
 		if at.entries[i] != nil {
 			p := takePage[P, Page](s, at, uint64(i))
-			ids, from = p.appendIDs(ids), append(from, p)
+			ids = p.appendIDs(ids)
+			from = append(from, p)
 		}
 	}
 	p := repacked[P, Page](ids, c.token, from...)
@@ -175,6 +180,8 @@ func collapse(r *radix, at position, i uint64) {
 			return
 		}
 	}
-	at.entries[i], at.inner, at.edition = only, at.inner&^(1<<i), max(at.edition, b.edition)
+	at.entries[i] = only
+	at.inner = at.inner &^ (1 << i)
+	at.edition = max(at.edition, b.edition)
 	r.bytes -= inmemory.HeapSizeFor[branch]()
 }

@@ -96,7 +96,8 @@ func (d *Draft) ReplayCopy(c Changes) error {
 // schema copies indexes and constraints, with their ids. Ids in between belonged to dropped ones.
 func (c *Copy) schema() copyPhase {
 	owned := func(x IndexDefinition) bool { return x.OwningConstraint != "" }
-	indexes, constraints := slices.DeleteFunc(c.source.Schema().Indexes(), owned), c.source.Schema().Constraints()
+	indexes := slices.DeleteFunc(c.source.Schema().Indexes(), owned)
+	constraints := c.source.Schema().Constraints()
 	return func(d *Draft) (bool, error) {
 		next := d.m.g.meta.NextSchema
 		switch {

@@ -5,7 +5,8 @@ package graph
 // raiseIDs raises the next ids of nodes, relationships and the schema to at least the given ones.
 func (d *Draft) raiseIDs(node, relationship, schema uint64) error {
 	o := d.begin(opRaiseIDs, schema)
-	o.start, o.end = node, relationship
+	o.start = node
+	o.end = relationship
 	_, err := d.run(o, len(d.table.strings))
 	return err
 }
@@ -13,7 +14,9 @@ func (d *Draft) raiseIDs(node, relationship, schema uint64) error {
 // raiseIDs applies the operation, and returns 1 if it has changed anything.
 func (m *mutation) raiseIDs(o *op) int {
 	meta, before := &m.g.meta, m.g.meta
-	meta.NextNode, meta.NextRelationship, meta.NextSchema = max(meta.NextNode, o.start), max(meta.NextRelationship, o.end), max(meta.NextSchema, o.id)
+	meta.NextNode = max(meta.NextNode, o.start)
+	meta.NextRelationship = max(meta.NextRelationship, o.end)
+	meta.NextSchema = max(meta.NextSchema, o.id)
 	return int(oneIf(*meta != before))
 }
 

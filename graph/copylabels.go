@@ -19,7 +19,8 @@ func newLabelOrder(source *Graph) *labelOrder {
 	for id := range uint32(source.names[labelNames].end) {
 		if source.names[labelNames].has(id) && (source.usesName(labelNames, id) || source.schema.usesName(nameID{labelNames, id})) {
 			name := source.names[labelNames].name(id)
-			o.rank[name], o.waiting = len(o.waiting), append(o.waiting, name)
+			o.rank[name] = len(o.waiting)
+			o.waiting = append(o.waiting, name)
 		}
 	}
 	return o
@@ -32,7 +33,8 @@ func (o *labelOrder) write(d *Draft, labels []string, spare NodeID, write copyWr
 	last := -1
 	for _, name := range labels {
 		if rank, waits := o.rank[name]; waits {
-			first, last = append(first, name), max(last, rank)
+			first = append(first, name)
+			last = max(last, rank)
 		}
 	}
 	if first == nil {

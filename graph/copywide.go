@@ -24,8 +24,10 @@ func tooWide(d *Draft, err error) bool {
 func (c *Copy) splitNames(names []string) (shares [][]string) {
 	size := 0
 	for _, name := range names {
-		if size += len(name) + stringOverhead; shares == nil || size > c.limits.MaxBytes/namesShare {
-			shares, size = append(shares, nil), len(name)+stringOverhead
+		size += len(name) + stringOverhead
+		if shares == nil || size > c.limits.MaxBytes/namesShare {
+			shares = append(shares, nil)
+			size = len(name) + stringOverhead
 		}
 		shares[len(shares)-1] = append(shares[len(shares)-1], name)
 	}

@@ -39,17 +39,21 @@ func (c *idCursor) next() (uint64, bool) {
 
 func (c *idCursor) nextPage() bool {
 	from := c.after << pageBits
-	if c.page = nil; c.nodes != nil {
+	c.page = nil
+	if c.nodes != nil {
 		if p, after := pageFrom(c.nodes, c.after); p != nil {
-			c.page, c.after = &p.entityPage, after
+			c.page = &p.entityPage
+			c.after = after
 		}
 	} else if c.relationships != nil {
 		if p, after := pageFrom(c.relationships, c.after); p != nil {
-			c.page, c.after = &p.entityPage, after
+			c.page = &p.entityPage
+			c.after = after
 		}
 	}
 	if c.page == nil {
-		c.nodes, c.relationships = nil, nil
+		c.nodes = nil
+		c.relationships = nil
 		return false
 	}
 	// The page has ids that were visited if the draft was compacted since the previous one.
@@ -145,7 +149,8 @@ func (c *entryCursor) previous() (uint64, bool) {
 		if key, _, ok := btree.Next(&c.equal); ok && entryValues(key) == c.group {
 			return entryID(key), true
 		}
-		c.walk, c.group = btree.Below(btree.TreeOf(&c.walk), c.group), ""
+		c.walk = btree.Below(btree.TreeOf(&c.walk), c.group)
+		c.group = ""
 	}
 	key, _, ok := btree.Previous(&c.walk)
 	if !ok || key < c.from {

@@ -90,15 +90,19 @@ func NewDraft(base *Graph, stamp VersionID, limits DraftLimits) *Draft {
 	g.token++
 	g.meta.Stamp = stamp
 	d := &Draft{m: newMutation(&g), base: base.meta.Stamp, limits: limits, origin: base, begun: base}
-	d.m.decides, d.m.suspects.complete = true, base.namesUsed
+	d.m.decides = true
+	d.m.suspects.complete = base.namesUsed
 	d.m.watch = startStopwatch()
 	r := &d.buffers
 	d.table.strings = r.strings[:0]
 	for kind := range d.table.ids {
 		d.table.ids[kind] = r.ids[kind][:0]
 	}
-	d.op.names, d.op.properties, d.offsets = r.names[:0], r.properties[:0], r.offsets[:0]
-	d.values, d.ops = r.values[:0], r.ops[:0]
+	d.op.names = r.names[:0]
+	d.op.properties = r.properties[:0]
+	d.offsets = r.offsets[:0]
+	d.values = r.values[:0]
+	d.ops = r.ops[:0]
 	return d
 }
 
@@ -166,11 +170,13 @@ func (d *Draft) Savepoint() Savepoint {
 func (d *Draft) RollbackTo(s Savepoint) {
 	token := max(d.m.g.token, s.graph.token) + 1
 	*d.m.g = *s.graph
-	d.m.g.token, d.m.unlinked = token, d.m.unlinked[:0]
+	d.m.g.token = token
+	d.m.unlinked = d.m.unlinked[:0]
 	d.m.touched.nodes.reset(s.graph.meta.NextNode)
 	d.m.touched.relationships.reset(s.graph.meta.NextRelationship)
 	d.frozen, d.m.incomplete = s.graph, s.incomplete.clone()
-	d.ops, d.count = d.ops[:s.ops], s.count
+	d.ops = d.ops[:s.ops]
+	d.count = s.count
 	d.table.truncate(s.strings)
 }
 
@@ -278,10 +284,17 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	case len(d.ops)-ops > d.limits.MaxOperationBytes:
 		err = &LimitError{Limit: limitCommandBytes, Max: uint64(d.limits.MaxOperationBytes), Found: uint64(len(d.ops) - ops)}
 	default:
-		d.frozen, d.begun, d.m.g.namesUsed = nil, nil, false
+		d.frozen = nil
+		d.begun = nil
+		d.m.g.namesUsed = false
 		d.m.search.base = d.origin
 		d.m.search.interrupted = nil
-		changed, err = d.apply(o)
+		if d.counter != nil {
+			d.counter.count(&d.m.g.meta, o)
+			changed = 1
+		} else {
+			changed, err = d.m.apply(&d.table, o)
+		}
 		d.m.endStep(began)
 		d.m.watch.unhashedNames += len(o.names) + len(o.properties)
 	}
@@ -302,14 +315,6 @@ func (d *Draft) run(o *op, strings int) (changed int, err error) {
 	return changed, d.m.search.interrupted
 }
 
-func (d *Draft) apply(o *op) (changed int, err error) {
-	if d.counter != nil {
-		d.counter.count(&d.m.g.meta, o)
-		return 1, nil
-	}
-	return d.m.apply(&d.table, o)
-}
-
 // withRoomFor is doubled for the bytes of operations, up to the size of a command.
 func withRoomFor(ops []byte, o *op) []byte {
 	room := 256 + len(o.event)
@@ -326,7 +331,8 @@ func withRoomFor(ops []byte, o *op) []byte {
 func (d *Draft) begin(code byte, id uint64) *op {
 	o := &d.op
 	*o = op{code: code, id: id, names: o.names[:0], properties: o.properties[:0]}
-	d.values, d.offsets = d.values[:0], d.offsets[:0]
+	d.values = d.values[:0]
+	d.offsets = d.offsets[:0]
 	return o
 }
 

@@ -29,7 +29,8 @@ func (f *Frozen) IndexWorkBytes() uint64 { return f.cost.changed }
 func (d *Draft) Freeze() *Frozen {
 	m := d.m
 	f := &Frozen{Changes: d.Changes(), base: d.origin, suspects: m.suspects, cost: m.cost, bytes: d.Bytes(), guarded: d.rebases && m.g.reads == nil}
-	f.suspects.list, f.cost.reserver = slices.Clone(f.suspects.list), nil
+	f.suspects.list = slices.Clone(f.suspects.list)
+	f.cost.reserver = nil
 	f.guards, f.due = d.guards, d.guards.countDue(d)
 	version := *d.Graph()
 	f.ApplyTime = d.ApplyTime()
@@ -70,17 +71,23 @@ func (d *Draft) Continue(f *Frozen) error {
 		return f.guards.check(d, f.due)
 	}
 	m, g := d.m, *f.version
-	g.token, g.meta.Stamp, g.namesUsed = max(g.token, m.g.token)+1, m.g.meta.Stamp, false
-	*m.g, d.frozen, d.begun = g, nil, nil
+	g.token = max(g.token, m.g.token) + 1
+	g.meta.Stamp = m.g.meta.Stamp
+	g.namesUsed = false
+	*m.g = g
+	d.frozen = nil
+	d.begun = nil
 	m.touched.nodes.reset(g.meta.NextNode)
 	m.touched.relationships.reset(g.meta.NextRelationship)
 	m.suspects = suspects{f.suspects.complete, slices.Clip(f.suspects.list)}
-	m.cost.added, m.cost.changed = f.cost.added, f.cost.changed
+	m.cost.added = f.cost.added
+	m.cost.changed = f.cost.changed
 	m.watch.elapsed = f.ApplyTime
 	for _, s := range f.Changes.Strings {
 		d.table.ref(s)
 	}
-	d.ops, d.count = append(d.ops, f.Changes.Ops...), f.Changes.Count
+	d.ops = append(d.ops, f.Changes.Ops...)
+	d.count = f.Changes.Count
 	return nil
 }
 
@@ -88,12 +95,14 @@ func (d *Draft) canAdopt(f *Frozen) bool {
 	if f.version == nil || d.begun != f.base || d.m.g.reads != nil || d.m.locking.locker != nil {
 		return false
 	}
-	operations, bytes := d.limits.MaxOperations, min(d.limits.MaxBytes, d.limits.MaxOperationBytes)
+	operations := d.limits.MaxOperations
+	bytes := min(d.limits.MaxBytes, d.limits.MaxOperationBytes)
 	if exceeds(f.ApplyTime, d.limits.MaxApplyTime) || d.parts != nil && exceeds(f.ApplyTime, d.parts.limits.MaxApplyTime) {
 		return false
 	}
 	if d.parts != nil {
-		operations, bytes = min(operations, d.parts.limits.MaxOperations), min(bytes, d.parts.limits.MaxBytes)
+		operations = min(operations, d.parts.limits.MaxOperations)
+		bytes = min(bytes, d.parts.limits.MaxBytes)
 	}
 	return f.Changes.Count <= operations && f.bytes <= bytes && f.cost.changed/indexWorkFactor < uint64(bytes) &&
 		(d.limits.MaxIndexBytes == 0 || f.cost.added <= d.limits.MaxIndexBytes)

@@ -30,7 +30,8 @@ func (d *Draft) UseBlocks(more func(EntityKind) (Block, error)) { d.blocks = &id
 // block.
 func (d *Draft) TakeUnused() (unused [2]Block) {
 	if d.blocks != nil {
-		unused, d.blocks.of = d.blocks.of, [2]Block{}
+		unused = d.blocks.of
+		d.blocks.of = [2]Block{}
 	}
 	return unused
 }
@@ -57,6 +58,7 @@ func (d *Draft) nextID(kind EntityKind) (uint64, error) {
 func (d *Draft) markIDUsed(kind EntityKind) {
 	if d.blocks != nil {
 		block := &d.blocks.of[kind]
-		block.First, block.Count = block.First+1, block.Count-1
+		block.First++
+		block.Count--
 	}
 }

@@ -53,13 +53,15 @@ func (d *Draft) TrySetProperties(entity EntityKind, id uint64, writes []Property
 func (d *Draft) encodeChanged(had []byte, writes []PropertyWrite) (count int, ok bool) {
 	s := scanProperties(had)
 	for order := d.orderByKey(writes); len(order) > 0; {
-		key, from := writes[order[0]].Key, len(d.values)
+		key := writes[order[0]].Key
+		from := len(d.values)
 		_, before := s.seek(d.m.g, key)
 		if before == nil {
 			before = []byte{encodedNull}
 		}
 		for exists := before[0] != encodedNull; len(order) > 0 && writes[order[0]].Key == key; order = order[1:] {
-			v, err := writes[order[0]].Value, error(nil)
+			v := writes[order[0]].Value
+			err := error(nil)
 			if d.values, err = storable(d.values[:from], key, v); err != nil || len(d.values) > MaxRecordBytes {
 				return 0, false
 			}

@@ -147,7 +147,8 @@ func (d *Draft) defineIndex(x *IndexDefinition, bytes uint64) error {
 	}
 	strings := len(d.table.strings)
 	o := d.begin(opCreateSearch, 0)
-	o.entity, o.bytes = x.Entity, bytes
+	o.entity = x.Entity
+	o.bytes = bytes
 	o.search = searchOp{kind: x.Kind, over: len(x.LabelsOrTypes), settings: x.storedSettings()}
 	d.nameLabels([]string{x.Name})
 	d.nameLabels(x.LabelsOrTypes)
@@ -159,7 +160,10 @@ func (d *Draft) defineIndex(x *IndexDefinition, bytes uint64) error {
 func (d *Draft) define(code byte, c *ConstraintDefinition, x *IndexDefinition, bytes uint64) error {
 	strings := len(d.table.strings)
 	o := d.begin(code, 0)
-	o.constraint, o.allowed, o.entity, o.bytes = c.Kind, c.PropertyType, x.Entity, bytes
+	o.constraint = c.Kind
+	o.allowed = c.PropertyType
+	o.entity = x.Entity
+	o.bytes = bytes
 	d.nameLabels([]string{x.Name, x.LabelsOrTypes[0]})
 	d.nameLabels(x.Properties)
 	_, err := d.run(o, strings)

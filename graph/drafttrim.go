@@ -19,10 +19,17 @@ func (d *Draft) Trim() {
 	}
 	m := d.m
 	d.op = op{names: trimmed(d.op.names), properties: trimmed(d.op.properties)}
-	d.values, d.offsets, d.order = trimmed(d.values), trimmed(d.offsets), trimmed(d.order)
+	d.values = trimmed(d.values)
+	d.offsets = trimmed(d.offsets)
+	d.order = trimmed(d.order)
 	m.resolvedProperties = trimmed(m.resolvedProperties)
-	m.labels, m.resolved, m.digests.buffer = trimmed(m.labels), trimmed(m.resolved), trimmed(m.digests.buffer)
-	m.record, m.packed, m.values, m.others = trimmed(m.record), trimmed(m.packed), trimmed(m.values), trimmed(m.others)
+	m.labels = trimmed(m.labels)
+	m.resolved = trimmed(m.resolved)
+	m.digests.buffer = trimmed(m.digests.buffer)
+	m.record = trimmed(m.record)
+	m.packed = trimmed(m.packed)
+	m.values = trimmed(m.values)
+	m.others = trimmed(m.others)
 	clear(d.buffers.properties[:])
 	clear(m.buffers.resolvedProperties[:])
 	if cap(d.table.strings) > len(d.buffers.strings) {
@@ -48,7 +55,8 @@ func trimmed[T any](buffer []T) []T {
 func (t *stringTable) detach() {
 	for ; t.detached < len(t.strings); t.detached++ {
 		s := strings.Clone(t.strings[t.detached])
-		if t.strings[t.detached] = s; t.refs != nil {
+		t.strings[t.detached] = s
+		if t.refs != nil {
 			delete(t.refs, s)
 			t.refs[s] = uint32(t.detached)
 		}
@@ -57,7 +65,9 @@ func (t *stringTable) detach() {
 
 // detached returns the definition with copies of its strings, for a version to keep.
 func (d IndexDefinition) detached() IndexDefinition {
-	d.Name, d.LabelsOrTypes, d.Properties = strings.Clone(d.Name), cloneStrings(d.LabelsOrTypes), cloneStrings(d.Properties)
+	d.Name = strings.Clone(d.Name)
+	d.LabelsOrTypes = cloneStrings(d.LabelsOrTypes)
+	d.Properties = cloneStrings(d.Properties)
 	d.Settings = value.MapOf(d.Settings).Detach().Map()
 	return d
 }

@@ -40,7 +40,8 @@ func (d *Draft) CreateRelationship(typ string, from, to NodeID, props *value.Map
 	strings := len(d.table.strings)
 	o := d.begin(opCreateRelationship, id)
 	o.names = append(o.names, d.table.ref(typ))
-	o.start, o.end = uint64(from), uint64(to)
+	o.start = uint64(from)
+	o.end = uint64(to)
 	if err = d.encodeProperties(props); err != nil {
 		d.table.truncate(strings)
 		return 0, err

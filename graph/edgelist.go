@@ -67,13 +67,15 @@ func appendList(dst []byte, edges []edge, self NodeID, w widths) edgeList {
 	dst = append(dst, 0, byte(len(edges)), 0, 0)
 	var all edge
 	for i, e := range edges {
-		all.relationship, all.other = all.relationship|e.relationship, all.other|e.other
+		all.relationship |= e.relationship
+		all.other |= e.other
 		if e.other == self {
 			dst[header+flagsAt] = mayLoop
 		}
 		if i+1 == len(edges) || edges[i+1].group != e.group {
 			dst = binary.LittleEndian.AppendUint32(dst, uint32(e.group)<<8|uint32(i+1))
-			if dst[header+spansAt]++; e.group.direction() == Outgoing {
+			dst[header+spansAt]++
+			if e.group.direction() == Outgoing {
 				dst[header+outgoingAt] = byte(i + 1)
 			}
 		}
@@ -169,7 +171,8 @@ func (l edgeList) loops(from, to int, self NodeID) (n uint64) {
 }
 
 func (l edgeList) appendEdges(dst []edge) []edge {
-	dst, i := slices.Grow(dst, l.len()), 0
+	dst = slices.Grow(dst, l.len())
+	i := 0
 	for span := range l.spans() {
 		for g, end := l.span(span); i < end; i++ {
 			dst = append(dst, edge{g, l.relationship(i), l.other(i)})
@@ -211,7 +214,8 @@ func (l edgeList) adjoining(edges []edge) int {
 func (l edgeList) covering(edges []edge) widths {
 	var all edge
 	for _, e := range edges {
-		all.relationship, all.other = all.relationship|e.relationship, all.other|e.other
+		all.relationship |= e.relationship
+		all.other |= e.other
 	}
 	return l.widths().covering(all)
 }
@@ -223,22 +227,27 @@ func (l edgeList) with(self NodeID, edges ...edge) (edgeList, int) {
 
 // appendWith is with for a copy that is appended to dst.
 func (l edgeList) appendWith(dst []byte, self NodeID, edges []edge) ([]byte, int) {
-	w, header, first := l.covering(edges), len(dst), edges[0]
+	w := l.covering(edges)
+	header := len(dst)
+	first := edges[0]
 	if len(l) == 0 {
 		return appendList(dst, edges, self, w), 0
 	} else if w != l.widths() {
 		l = l.widened(self, w)
 	}
 	span, from, to := l.find(first.group)
-	at, spanAt := l.search(from, to, first.relationship), listHeaderBytes+listSpanBytes*span
-	if dst = append(dst, l[:spanAt]...); from == to {
+	at := l.search(from, to, first.relationship)
+	spanAt := listHeaderBytes + listSpanBytes*span
+	dst = append(dst, l[:spanAt]...)
+	if from == to {
 		dst = binary.LittleEndian.AppendUint32(dst, uint32(first.group)<<8|uint32(at))
 		dst[header+spansAt]++
 	}
 	cut := l.offset(at)
 	dst = append(dst, l[spanAt:cut]...)
 	for _, e := range edges {
-		if dst = w.append(dst, e); e.other == self {
+		dst = w.append(dst, e)
+		if e.other == self {
 			dst[header+flagsAt] |= mayLoop
 		}
 	}
@@ -256,7 +265,8 @@ func (l edgeList) widened(self NodeID, w widths) edgeList {
 // without returns a copy without an edge.
 func (l edgeList) without(e edge) edgeList {
 	span, from, to := l.find(e.group)
-	at, spanAt := l.search(from, to, e.relationship), listHeaderBytes+listSpanBytes*span
+	at := l.search(from, to, e.relationship)
+	spanAt := listHeaderBytes + listSpanBytes*span
 	switch {
 	case at == to || l.relationship(at) != e.relationship:
 		panic("graph: a node does not have the relationship to remove")
@@ -278,7 +288,8 @@ func (l edgeList) count(span int, g group, by int) {
 	for i := span; i < l.spans(); i++ {
 		l[listHeaderBytes+listSpanBytes*i] += byte(by)
 	}
-	if l[edgesAt] += byte(by); g.direction() == Outgoing {
+	l[edgesAt] += byte(by)
+	if g.direction() == Outgoing {
 		l[outgoingAt] += byte(by)
 	}
 }

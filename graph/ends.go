@@ -45,7 +45,9 @@ func (w Walk) From(start NodeID) error {
 		k.Walk = Walk{}
 		walkers.Put(k)
 	}()
-	k.Walk, k.visited, k.counts = w, 0, [len(k.counts)]int{1}
+	k.Walk = w
+	k.visited = 0
+	k.counts = [len(k.counts)]int{1}
 	k.waiting[0][0].end = start
 	for hops := range len(w.Hops) + 1 {
 		if err := k.drain(hops); err != nil {
@@ -58,7 +60,8 @@ func (w Walk) From(start NodeID) error {
 // drain extends or yields the paths of so many hops that wait.
 func (k *walker) drain(hops int) error {
 	count := k.counts[hops]
-	switch k.counts[hops] = 0; {
+	k.counts[hops] = 0
+	switch {
 	case count == 0:
 		return nil
 	case hops == len(k.Hops):
@@ -89,16 +92,19 @@ func (k *walker) load(paths []path) {
 
 // extend takes the next hop from a path of so many.
 func (k *walker) extend(p *path, hops int) error {
-	hop, next := &k.Hops[hops], hops+1
+	hop := &k.Hops[hops]
+	next := hops + 1
 	e := hop.graph.Expand(p.end, hop.direction, hop.types)
 	for e.Next() {
-		if k.visited++; k.visited == walkWidth {
+		k.visited++
+		if k.visited == walkWidth {
 			k.visited = 0
 			if err := k.Pause(walkWidth); err != nil {
 				return err
 			}
 		}
-		over, to := e.Relationship(), e.Other()
+		over := e.Relationship()
+		to := e.Other()
 		if slices.Contains(p.over[:hops], over) || slices.Contains(k.Taken, over) || !hop.ends.all() && !hop.ends.has(to) {
 			continue
 		}
@@ -106,10 +112,12 @@ func (k *walker) extend(p *path, hops int) error {
 			k.ends[k.counts[next]] = to
 		} else {
 			longer := &k.waiting[next][k.counts[next]]
-			longer.end, longer.over = to, p.over
+			longer.end = to
+			longer.over = p.over
 			longer.over[hops] = over
 		}
-		if k.counts[next]++; k.counts[next] == walkWidth {
+		k.counts[next]++
+		if k.counts[next] == walkWidth {
 			if err := k.drain(next); err != nil {
 				return err
 			}

@@ -36,7 +36,8 @@ func appendEventHead(dst []byte, h *EventHead) []byte {
 func (r *frameReader) eventHead() EventHead {
 	h := EventHead{CommitMs: int64(r.uint()), Offset: r.uint(), Back: r.uint(), Sequence: r.uint()}
 	piece := r.uint()
-	h.Piece, h.More = piece/2, piece%2 == 1
+	h.Piece = piece / 2
+	h.More = piece%2 == 1
 	return h
 }
 
@@ -50,7 +51,8 @@ func (r *frameReader) eventRecord() []byte {
 	record := frameReader{rest: r.rest[:size:size]}
 	whole := record.rest
 	record.eventHead()
-	r.rest, r.bad = r.rest[size:], record.bad
+	r.rest = r.rest[size:]
+	r.bad = record.bad
 	return whole
 }
 
@@ -156,7 +158,8 @@ func (p EventProperty) Parts(size int) iter.Seq[EventProperty] {
 	return func(yield func(EventProperty) bool) {
 		r := frameReader{rest: p.Encoded}
 		for left := r.array(); left > 0; left -= size {
-			count, from := min(left, size), r.rest
+			count := min(left, size)
+			from := r.rest
 			for range count {
 				r.rest, _ = value.SkipEncoded(r.rest) // the event's decoder has checked it
 			}
@@ -270,7 +273,8 @@ func (r *eventReader) encoded() []byte {
 		return nil
 	}
 	rest, err := value.SkipEncoded(r.rest)
-	if r.bad = err != nil; r.bad {
+	r.bad = err != nil
+	if r.bad {
 		return nil
 	}
 	size := len(r.rest) - len(rest)
@@ -285,7 +289,8 @@ func (r *eventReader) metadata() *value.Map {
 		return nil
 	}
 	v, _, err := value.Decode(encoded)
-	if r.bad = err != nil; r.bad || v.Kind() != value.KindMap {
+	r.bad = err != nil
+	if r.bad || v.Kind() != value.KindMap {
 		return nil
 	}
 	return v.Map()

@@ -60,12 +60,14 @@ func (w *eventWriter) reserve(bytes int) error {
 func appendEvents(d *Draft, origin EventOrigin, maxBytes uint64) (fits bool, err error) {
 	now := d.m.g.meta.Capture
 	w := &eventWriter{before: eventSide{Graph: d.origin.Untracked()}, after: eventSide{Graph: d.Graph().Untracked()}, origin: origin, offset: now.Bytes, pause: d.m.pause}
-	w.origin.Mode, w.reserver = now.Mode, d.m.cost.reserver
+	w.origin.Mode = now.Mode
+	w.reserver = d.m.cost.reserver
 	w.findChanged()
 	var kept [][]byte
 	size := uint64(0)
 	err = w.eachRecord(func(record []byte) (bool, error) {
-		if size += uint64(len(record)); size <= maxKeptEventBytes {
+		size += uint64(len(record))
+		if size <= maxKeptEventBytes {
 			kept = append(kept, bytes.Clone(record))
 		}
 		return size <= maxBytes, nil
@@ -122,13 +124,15 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 	unpaused := 0
 	for i, group := range eventOrder {
 		for _, id := range w.ids[i] {
-			if w.event = w.event[:0]; head.Sequence == 0 {
+			w.event = w.event[:0]
+			if head.Sequence == 0 {
 				w.event = appendEventOrigin(w.event, &w.origin)
 			}
 			if err := w.reserve(w.before.textBytes(group.entity, id) + w.after.textBytes(group.entity, id)); err != nil {
 				return err
 			}
-			if w.encode(group, id); w.before.tooManyKeys || w.after.tooManyKeys {
+			w.encode(group, id)
+			if w.before.tooManyKeys || w.after.tooManyKeys {
 				return ErrWithoutEvents
 			}
 			if err := w.reserve(len(w.event)); err != nil { // with its keys
@@ -146,8 +150,11 @@ func (w *eventWriter) eachRecord(visit func(record []byte) (bool, error)) error 
 				head.Back++
 			}
 			head.Sequence++
-			if unpaused += len(w.event); unpaused+w.before.read+w.after.read >= eventBytesPerPause && w.pause != nil {
-				unpaused, w.before.read, w.after.read = 0, 0, 0
+			unpaused += len(w.event)
+			if unpaused+w.before.read+w.after.read >= eventBytesPerPause && w.pause != nil {
+				unpaused = 0
+				w.before.read = 0
+				w.after.read = 0
 				if err := w.pause(); err != nil {
 					return err
 				}
@@ -291,7 +298,8 @@ func (s *eventSide) fieldsOf(entity EntityKind, id uint64) fields {
 	}
 	f := fieldsOf(s.Graph, entity, id)
 	if f.table != nil && entity == NodeEntity {
-		if s.read += len(f.properties); s.wide == nil || len(s.wide) == maxWideEnds {
+		s.read += len(f.properties)
+		if s.wide == nil || len(s.wide) == maxWideEnds {
 			s.wide = map[uint64]fields{}
 		}
 		s.wide[id] = f
@@ -300,7 +308,8 @@ func (s *eventSide) fieldsOf(entity EntityKind, id uint64) fields {
 }
 
 func (s *eventSide) appendEntity(dst []byte, entity EntityKind, id uint64) []byte {
-	names, properties := s.namesOf(entity, id), s.fieldsOf(entity, id)
+	names := s.namesOf(entity, id)
+	properties := s.fieldsOf(entity, id)
 	dst = appendTexts(appendUint(dst, id), names)
 	count := 0
 	for _, name := range names {

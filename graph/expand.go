@@ -43,9 +43,16 @@ func (e *Expansion) begin(a adjacency, self NodeID, d Direction, types []Type) {
 	if a.empty() || types != nil && len(types) == 0 {
 		return
 	}
-	e.list, e.hub, e.self, e.types, e.d, e.last = a.list, a.hub, self, types, d, d
+	e.list = a.list
+	e.hub = a.hub
+	e.self = self
+	e.types = types
+	e.d = d
+	e.last = d
 	if d == Both {
-		e.d, e.last, e.hidesLoops = Outgoing, Incoming, a.mayLoop()
+		e.d = Outgoing
+		e.last = Incoming
+		e.hidesLoops = a.mayLoop()
 	}
 	e.beginGroups()
 }
@@ -76,14 +83,17 @@ func (e *Expansion) nextSpan() bool {
 		if e.span < e.list.spans() {
 			g, end := e.list.span(e.span)
 			from := e.passed
-			if e.span, e.passed = e.span+1, end; g < e.low {
+			e.span, e.passed = e.span+1, end
+			if g < e.low {
 				continue
 			} else if g < e.high {
 				e.open(g, from, end)
 				return true
 			}
 		} else if _, leaf, ok := btree.Next(&e.leaves); ok {
-			e.list, e.span, e.passed = leaf, 0, 0
+			e.list = leaf
+			e.span = 0
+			e.passed = 0
 			continue
 		}
 		if e.nextType == max(len(e.types), 1) {
@@ -94,29 +104,40 @@ func (e *Expansion) nextSpan() bool {
 		}
 		e.beginGroups()
 	}
-	e.high, e.quick, e.limit = 0, 0, 0
+	e.high = 0
+	e.quick = 0
+	e.limit = 0
 	return false
 }
 
 // beginGroups asks for the next type of the current direction, or for all of them.
 func (e *Expansion) beginGroups() {
-	first, last := Type(0), Type(lastType)
+	first := Type(0)
+	last := Type(lastType)
 	if e.types != nil {
 		first, last = e.types[e.nextType], e.types[e.nextType]
 	}
 	e.nextType++
-	e.low, e.high, e.span, e.passed = groupOf(e.d, first), groupOf(e.d, last)+1, 0, 0
+	e.low = groupOf(e.d, first)
+	e.high = groupOf(e.d, last) + 1
+	e.span = 0
+	e.passed = 0
 	if e.hub != nil {
 		e.list, e.leaves = nil, btree.From(&e.hub.leaves[e.d], leafKey(first, 0))
 	}
 }
 
 func (e *Expansion) open(g group, from, to int) {
-	w, first := e.list.widths(), e.list.offset(0)
+	w := e.list.widths()
+	first := e.list.offset(0)
 	e.group, e.stride = g, w.stride()
-	e.otherBytes, e.otherShift, e.relationshipShift = uint8(w.other), shiftFor(w.other), shiftFor(w.relationship)
-	e.at, e.limit = first+(from+1)*e.stride, first+to*e.stride+1
-	if e.quick = e.limit; e.hidesLoops && e.d == Incoming {
+	e.otherBytes = uint8(w.other)
+	e.otherShift = shiftFor(w.other)
+	e.relationshipShift = shiftFor(w.relationship)
+	e.at = first + (from+1)*e.stride
+	e.limit = first + to*e.stride + 1
+	e.quick = e.limit
+	if e.hidesLoops && e.d == Incoming {
 		e.quick = 0
 	}
 }
@@ -135,9 +156,14 @@ const MaxRun = maxListed
 // Run returns the number of relationships, from the current one on, that lie together, and moves to the last of them. It stores
 // their other nodes, and their ids unless relationships is nil.
 func (e *Expansion) Run(others, relationships *[MaxRun]uint64) (n int) {
-	list, at, end, stride, shift := e.list, e.at, max(e.quick, e.at+1), e.stride, e.otherShift
+	list := e.list
+	at := e.at
+	end := max(e.quick, e.at+1)
+	stride := e.stride
+	shift := e.otherShift
 	for ; at < end; at, n = at+stride, n+1 {
-		if others[n] = list.idBefore(at, shift); relationships != nil {
+		others[n] = list.idBefore(at, shift)
+		if relationships != nil {
 			relationships[n] = list.idBefore(at-int(e.otherBytes), e.relationshipShift)
 		}
 	}

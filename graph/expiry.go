@@ -42,7 +42,8 @@ func (e *Expiry) pauseNumber() uint64 { return uint64(e.Pause) | uint64(e.Import
 
 // setPauseNumber reverses pauseNumber, and reports whether the number is valid.
 func (e *Expiry) setPauseNumber(n uint64) bool {
-	e.Pause, e.Import = ExpiryPause(n), uint32(n>>8)
+	e.Pause = ExpiryPause(n)
+	e.Import = uint32(n >> 8)
 	return e.pauseNumber() == n && e.Pause < expiryPauses
 }
 
@@ -183,7 +184,8 @@ const never = math.MaxInt64
 // base was. So they are read only if the base's earliest entity may have been among the others, and has gone. A write without
 // changes reads all rules, so the leader's look for due data would correct a wrong time.
 func earliestOfDraft(d *Draft) int64 {
-	g, base := d.View().Untracked(), d.origin.Untracked()
+	g := d.View().Untracked()
+	base := d.origin.Untracked()
 	if was := cmp.Or(base.meta.Expiry.DueMs, never); d.count > 0 && g.schema.tail != nil && base.schema.tail != nil && !d.copied {
 		if changed := earliestOf(d, rulesBeyond(g, base)); changed <= was {
 			return changed

@@ -170,7 +170,8 @@ func (r ExpiryRule) entries() iter.Seq2[uint64, int64] {
 		if !r.Built() {
 			return
 		}
-		period, ids := r.Period().Duration(), r.index.span(nil, nil, nil, false)
+		period := r.Period().Duration()
+		ids := r.index.span(nil, nil, nil, false)
 		for id, more := ids.next(); more; id, more = ids.next() {
 			if dueMs, timed := r.dueMs(id, period); timed && !yield(id, dueMs) {
 				return

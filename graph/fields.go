@@ -67,7 +67,8 @@ func (f fields) find(key PropertyKey) []byte {
 	if t.values == nil {
 		scan := scanProperties(f.properties)
 		t.values = make(map[PropertyKey][]byte, scan.left)
-		t.types, t.ordered = map[PropertyKey]PropertyType{}, map[PropertyKey][]byte{}
+		t.types = map[PropertyKey]PropertyType{}
+		t.ordered = map[PropertyKey][]byte{}
 		for p, ok := scan.next(); ok; p, ok = scan.next() {
 			t.values[p.key] = p.value
 		}

@@ -293,9 +293,11 @@ func (g *Graph) propertyMap(entity EntityKind, id uint64) *value.Map {
 	if n == 0 {
 		return nil
 	}
-	keys, values := make([]string, 0, n), make([]value.Value, 0, n)
+	keys := make([]string, 0, n)
+	values := make([]value.Value, 0, n)
 	g.visitProperties(entity, id, properties, func(key PropertyKey, v value.Value) bool {
-		keys, values = append(keys, g.PropertyKeyName(key)), append(values, v)
+		keys = append(keys, g.PropertyKeyName(key))
+		values = append(values, v)
 		return true
 	})
 	return value.NewMap(keys, values)

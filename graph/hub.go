@@ -77,7 +77,8 @@ func (h *hub) count(g group, edges, loops int64) {
 			btree.Set(&h.counts, g, n+uint64(by), h.token)
 		}
 	}
-	if change(g, edges); loops != 0 && g.direction() == Outgoing {
+	change(g, edges)
+	if loops != 0 && g.direction() == Outgoing {
 		change(groupOf(looping, g.typ()), loops)
 	}
 }
@@ -110,7 +111,8 @@ func (h *hub) addToLeaf(key uint64, old edgeList, self NodeID, added []edge) {
 	loops := leaf.loops(at, at+len(added), self)
 	if leaf.len() > maxLeafEdges {
 		// The next new edge will follow this one, so the leaf before it stays full.
-		edges, cut := leaf.appendEdges(nil), max(at, maxLeafEdges/2)
+		edges := leaf.appendEdges(nil)
+		cut := max(at, maxLeafEdges/2)
 		h.replace(g.direction(), edges[cut-1].leafKey(), nil, newList(edges[:cut], self, widths{}))
 		leaf = newList(edges[cut:], self, widths{})
 	}
@@ -120,8 +122,10 @@ func (h *hub) addToLeaf(key uint64, old edgeList, self NodeID, added []edge) {
 
 func (h *hub) remove(e edge, self NodeID) {
 	key, old := h.leafOf(e)
-	d, leaf := e.group.direction(), old.without(e)
-	if h.replace(d, key, old, leaf); leaf.len() > 0 && leaf.len() < maxLeafEdges/2 {
+	d := e.group.direction()
+	leaf := old.without(e)
+	h.replace(d, key, old, leaf)
+	if leaf.len() > 0 && leaf.len() < maxLeafEdges/2 {
 		before, hasBefore := btree.Before(&h.leaves[d], key)
 		if after, ok := btree.After(&h.leaves[d], key); !(ok && h.join(d, key, after, self)) && hasBefore {
 			h.join(d, before, key, self)

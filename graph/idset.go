@@ -134,7 +134,8 @@ func (c *setCursor) nextPage() bool {
 		return false
 	}
 	c.word = 0
-	if c.page, c.after = c.set.pageFrom(c.after); c.page == nil {
+	c.page, c.after = c.set.pageFrom(c.after)
+	if c.page == nil {
 		c.set = nil
 	}
 	return c.page != nil

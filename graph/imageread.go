@@ -103,7 +103,8 @@ func (in *imageReader) Fill(b []byte) []byte {
 		in.fail(err)
 	}
 	in.filled += uint64(len(b))
-	if in.unchecked += len(b); in.unchecked >= memoryCheckBytes && in.g != nil {
+	in.unchecked += len(b)
+	if in.unchecked >= memoryCheckBytes && in.g != nil {
 		in.unchecked = 0
 		in.checkMemory()
 	}
@@ -136,7 +137,8 @@ func (in *imageReader) pages(read func(layout)) {
 
 func (in *imageReader) packed(p *packed) {
 	var lengths [pageSize]int
-	encoded, inline := in.borrow(in.Size()), 0
+	encoded := in.borrow(in.Size())
+	inline := 0
 	if in.err != nil {
 		return
 	}
@@ -146,7 +148,9 @@ func (in *imageReader) packed(p *packed) {
 			in.fail(errors.New("the length of a record is malformed"))
 			return
 		}
-		if encoded, lengths[slot] = encoded[width:], int(n); n <= maxInline {
+		encoded = encoded[width:]
+		lengths[slot] = int(n)
+		if n <= maxInline {
 			p.start[slot], p.length[slot] = uint16(inline), uint16(n)
 			inline += int(n)
 		}
@@ -165,7 +169,8 @@ func (in *imageReader) largeRecords(p *packed, lengths *[pageSize]int) {
 		properties := in.Size()
 		p.large = append(p.large, largeRecord{slot: uint8(slot), savedBytes: uint8(savedBytesFor(n)), properties: uint32(properties)})
 		p.length[slot] = lengthLarge
-		if lengths[slot] += properties*directoryEntryBytes + savedBytesFor(n); lengths[slot] <= maxSlabbed {
+		lengths[slot] += properties*directoryEntryBytes + savedBytesFor(n)
+		if lengths[slot] <= maxSlabbed {
 			used += lengths[slot]
 			sample = lengths[slot]
 		}
@@ -178,8 +183,10 @@ func (in *imageReader) largeRecords(p *packed, lengths *[pageSize]int) {
 	for i := range p.large {
 		l := &p.large[i]
 		n := lengths[l.slot]
-		if l.inSlab = slab != nil && n <= maxSlabbed; l.inSlab {
-			l.data, slab = slab[:n:n], slab[n:]
+		l.inSlab = slab != nil && n <= maxSlabbed
+		if l.inSlab {
+			l.data = slab[:n:n]
+			slab = slab[n:]
 		} else {
 			l.data = allocate(n)
 		}
@@ -215,7 +222,8 @@ func (in *imageReader) edges(l layout) {
 	p := &edgePage{layout: l, token: in.g.token}
 	p.setBase(in.Fill(make([]byte, in.Size())))
 	for slots := uint32(in.Number()); slots != 0; slots &= slots - 1 {
-		slot, h := uint(bits.TrailingZeros32(slots)), &hub{token: p.token}
+		slot := uint(bits.TrailingZeros32(slots))
+		h := &hub{token: p.token}
 		for leaves := in.Number(); leaves > 0 && in.err == nil; leaves-- {
 			if key, leaf := in.Number(), in.Fill(make([]byte, in.Size())); in.err == nil {
 				h.addLeaf(key, leaf, NodeID(p.id(uint64(slot))))
@@ -253,7 +261,8 @@ func (in *imageReader) index(x *Index) {
 		if complete {
 			in.searchFrom = in.filled
 			x.searched.readImage(in)
-			in.searchFrom, x.progress = 0, nil
+			in.searchFrom = 0
+			x.progress = nil
 		}
 		return
 	}
@@ -275,5 +284,6 @@ func (in *imageReader) index(x *Index) {
 		}
 		b.addLeaf(in.borrow(sum), lengths[:n])
 	}
-	x.entries, x.progress = b.Tree(), nil
+	x.entries = b.Tree()
+	x.progress = nil
 }

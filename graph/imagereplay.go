@@ -95,7 +95,8 @@ func LoadImageWith(image io.Reader, journal iter.Seq[Changes], r Reader, limit I
 // and an entity is hashed only once.
 func replayJournal(g *Graph, journal iter.Seq[Changes], until Meta, limit ImageLimit) (err error) {
 	g.token++
-	m, unchecked := newMutation(g), 0
+	m := newMutation(g)
+	unchecked := 0
 	m.replay.limit = minReplayBytes + replayFactor*until.Bytes
 	for c := range journal {
 		if c.Base != g.meta.Stamp {
@@ -105,7 +106,8 @@ func replayJournal(g *Graph, journal iter.Seq[Changes], until Meta, limit ImageL
 		if err = m.applyAll(c); err != nil || c.Stamp == until.Stamp {
 			break
 		}
-		if unchecked += len(c.Ops); unchecked < memoryCheckBytes {
+		unchecked += len(c.Ops)
+		if unchecked < memoryCheckBytes {
 			continue
 		}
 		unchecked = 0

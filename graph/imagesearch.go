@@ -79,7 +79,8 @@ func (p *partitions) writeImage(w *imageWriter, in searchedIn) {
 // readImage implements searched.
 func (p *partitions) readImage(in *imageReader) {
 	for left := in.Number(); left > 0 && in.err == nil; left-- {
-		name, part := string(in.borrow(in.Size())), p.empty.clone()
+		name := string(in.borrow(in.Size()))
+		part := p.empty.clone()
 		part.readImage(in)
 		p.count += part.entries()
 		p.bytes += part.memory() + uint64(len(name))

@@ -164,11 +164,13 @@ func (b *Build) CatchUp(to *Graph, pause func() error) error {
 }
 
 func (b *Build) moveNode(to *Graph, id NodeID, indexes []*Index) error {
-	old, record := b.at.nodeRecord(id), to.nodeRecord(id)
+	old := b.at.nodeRecord(id)
+	record := to.nodeRecord(id)
 	if bytes.Equal(old, record) {
 		return nil
 	}
-	had, has := nodeFields(old), nodeFields(record)
+	had := nodeFields(old)
+	has := nodeFields(record)
 	for _, x := range indexes {
 		if err := b.move(x, uint64(id), had, x.coversNode(had), has, x.coversNode(has)); err != nil {
 			return err
@@ -180,7 +182,8 @@ func (b *Build) moveNode(to *Graph, id NodeID, indexes []*Index) error {
 func (b *Build) moveRelationship(to *Graph, id RelationshipID, indexes []*Index) error {
 	was, existed := b.at.relationshipAt(id)
 	is, exists := to.relationshipAt(id)
-	had, has := propertyFields(b.at.relationshipProperties(id)), propertyFields(to.relationshipProperties(id))
+	had := propertyFields(b.at.relationshipProperties(id))
+	has := propertyFields(to.relationshipProperties(id))
 	if existed == exists && bytes.Equal(had.properties, has.properties) {
 		return nil
 	}

@@ -73,7 +73,8 @@ func (m *mutation) reserveEntries(indexes []int, had, has fields, covers func(x 
 		x := m.g.schema.at(i)
 		was, is := covers(x)
 		if was != is || is && !m.leavesAlone(x) && !sameProperties(x.keys, had, has) {
-			added, removed = added+x.entryMemory(has, is), removed+x.entryMemory(had, was)
+			added = added + x.entryMemory(has, is)
+			removed = removed + x.entryMemory(had, was)
 			m.cost.entries++
 		}
 	}
@@ -130,7 +131,8 @@ func (d *Draft) checkIndexCost() error {
 		return &LimitError{Limit: LimitIndexBytes, Max: most, Found: cost.changed}
 	}
 	if most := limits.MaxIndexBytes; most > 0 && cost.added > most {
-		if cost.added = d.IndexBytes(); cost.added > most {
+		cost.added = d.IndexBytes()
+		if cost.added > most {
 			return &LimitError{Limit: LimitIndexBytes, Max: most, Found: cost.added}
 		}
 	}

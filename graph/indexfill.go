@@ -31,14 +31,16 @@ func (x *Index) state() (IndexState, float64) {
 	if x.failed() {
 		return IndexFailed, 0
 	}
-	done, total := x.progress.done.Load(), x.progress.total.Load()
+	done := x.progress.done.Load()
+	total := x.progress.total.Load()
 	return IndexBuilding, 100 * float64(min(done, total)) / float64(max(1, total))
 }
 
 // coveredCount returns the number of entities with the labels or types of an index. Those with several labels count for
 // each.
 func (g Schema) coveredCount(x *Index) uint64 {
-	sets, n := g.covered(x.definition.Entity), uint64(0)
+	sets := g.covered(x.definition.Entity)
+	n := uint64(0)
 	for _, name := range x.names {
 		n += setCount(sets, uint64(name))
 	}
@@ -55,10 +57,14 @@ func (g Schema) covered(entity EntityKind) *table[idSet] {
 
 // eachCovered calls fn for all entities in memory with a label or type, given by its interned id, and their properties.
 func (m *mutation) eachCovered(entity EntityKind, name uint32, fn func(id uint64, properties fields) error) error {
-	c, n, size := setCursor{set: itemAt(m.g.Schema().covered(entity), uint64(name))}, uint64(0), 0
+	c := setCursor{set: itemAt(m.g.Schema().covered(entity), uint64(name))}
+	n := uint64(0)
+	size := 0
 	for id, ok := c.next(); ok; id, ok = c.next() {
 		properties := fieldsOf(m.g, entity, id)
-		if n, size = n+1, size+max(len(properties.record), len(properties.properties)); m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {
+		n++
+		size += max(len(properties.record), len(properties.properties))
+		if m.pause != nil && (n >= entitiesPerPause || size >= bytesPerPause) {
 			if m.progress != nil {
 				m.progress.done.Add(n)
 			}

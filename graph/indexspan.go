@@ -137,7 +137,8 @@ const above = 0xff
 
 // bounds returns the half-open range of entry keys, or false if it is always empty.
 func bounds(base []byte, from, to *Bound) (low, high string, ok bool) {
-	low, high = string(base), string(base)+"\xff"
+	low = string(base)
+	high = string(base) + "\xff"
 	if from == nil && to == nil {
 		return low, high, true
 	}

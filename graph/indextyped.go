@@ -43,7 +43,8 @@ func (x *Index) Beginning(text string) EntryScan {
 // Containing scans a text index for the strings that contain a text, or end with it.
 func (x *Index) Containing(text string, atEnd bool) EntryScan {
 	inside := func(key string) string { return key[1 : len(key)-orderedEnd] }
-	part, has := inside(string(value.AppendOrdered(nil, value.String(text)))), strings.Contains
+	part := inside(string(value.AppendOrdered(nil, value.String(text))))
+	has := strings.Contains
 	if atEnd {
 		has = strings.HasSuffix
 	}
@@ -53,9 +54,11 @@ func (x *Index) Containing(text string, atEnd bool) EntryScan {
 // Within scans a point index for the points whose x and y are between those of two corners, in the system of the first.
 func (x *Index) Within(low, high value.Point) EntryScan {
 	high.SRID = low.SRID
-	from, to := string(value.AppendOrdered(nil, value.PointOf(low))), string(value.AppendOrdered(nil, value.PointOf(high)))
+	from := string(value.AppendOrdered(nil, value.PointOf(low)))
+	to := string(value.AppendOrdered(nil, value.PointOf(high)))
 	coordinate := len(value.AppendOrdered(nil, value.Float(0))) - 1
-	y, z := len(from)-2*coordinate, len(from)-coordinate
+	y := len(from) - 2*coordinate
+	z := len(from) - coordinate
 	return x.scanEntries(from[:y], successor([]byte(to[:y])), func(key string) bool { return from[y:z] <= key[y:z] && key[y:z] <= to[y:z] })
 }
 

@@ -16,7 +16,8 @@ func (m *mutation) moveEntry(i int, id uint64, had fields, wasCovered bool, has 
 		return
 	}
 	if !x.whole() {
-		before, after := x.coveredBytes(had, wasCovered), x.coveredBytes(has, covered)
+		before := x.coveredBytes(had, wasCovered)
+		after := x.coveredBytes(has, covered)
 		if before != after {
 			m.g.schema.ownIndex(i, m.g.token).bytes += after - before
 		}

@@ -42,15 +42,20 @@ func newLargeRecord(slot uint64, record []byte) largeRecord {
 	for i := range n {
 		key, width := readUint(record[at:])
 		raw := record[at+width:]
-		entry, size := at, int(fixedSizes[raw[0]])
+		entry := at
+		size := int(fixedSizes[raw[0]])
 		if size == 0 {
-			if size = floatListSize(raw); size > 0 {
+			size = floatListSize(raw)
+			if size > 0 {
 				entry |= floatListFlag
 			} else if i < n-1 {
 				size = longSize(raw)
 			}
 		}
-		directory[i], directory[n+3*i], directory[n+3*i+1], directory[n+3*i+2] = byte(key), byte(entry), byte(entry>>8), byte(entry>>16)
+		directory[i] = byte(key)
+		directory[n+3*i] = byte(entry)
+		directory[n+3*i+1] = byte(entry >> 8)
+		directory[n+3*i+2] = byte(entry >> 16)
 		at += width + size
 	}
 	return largeRecord{slot: uint8(slot), savedBytes: uint8(saved), properties: uint32(n), data: data}
@@ -92,8 +97,10 @@ func (l *largeRecord) find(key PropertyKey) (raw []byte, floats bool) {
 
 // at returns the property at a position, and whether it is a list of floats.
 func (l *largeRecord) at(i int) (p property, floats bool) {
-	record, entry := l.record(), l.entry(i)
-	from, to := entry&^floatListFlag, l.end(i)
+	record := l.record()
+	entry := l.entry(i)
+	from := entry &^ floatListFlag
+	to := l.end(i)
 	key, width := readUint(record[from:])
 	return property{PropertyKey(key), record[from+width : to : to]}, entry&floatListFlag != 0
 }

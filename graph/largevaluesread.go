@@ -23,7 +23,8 @@ func joinRecord(dst, split []byte, valueOf func(PropertyKey) ([]byte, error)) (w
 		return nil, 0, malformed("split record")
 	}
 	for range numbers / 2 {
-		key, gap := PropertyKey(places.uint32()), places.uint()
+		key := PropertyKey(places.uint32())
+		gap := places.uint()
 		large, err := valueOf(key)
 		if err != nil {
 			return nil, 0, err

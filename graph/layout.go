@@ -24,7 +24,8 @@ const noSlot = math.MaxUint64
 
 // layoutOf returns the layout for some ascending ids.
 func layoutOf(ids []uint64, blockBits uint8) layout {
-	first, last := ids[0], ids[len(ids)-1]
+	first := ids[0]
+	last := ids[len(ids)-1]
 	if first>>blockBits == last>>blockBits {
 		return layout{first: first >> blockBits << blockBits}
 	}
@@ -34,7 +35,8 @@ func layoutOf(ids []uint64, blockBits uint8) layout {
 	}
 	offsets := append(make([]byte, 0, 1+len(ids)*width), byte(width))
 	for _, id := range ids {
-		if offsets = binary.LittleEndian.AppendUint16(offsets, uint16(id-first)); width == wideOffset {
+		offsets = binary.LittleEndian.AppendUint16(offsets, uint16(id-first))
+		if width == wideOffset {
 			offsets = binary.LittleEndian.AppendUint32(offsets, uint32((id-first)>>16))
 		}
 	}
@@ -79,7 +81,8 @@ func (l *layout) word(i uint64) uint64 {
 
 // slot returns the slot of an id, or a number of at least the size of a block if it has none.
 func (l *layout) slot(id uint64) uint64 {
-	if id -= l.first; l.offsets != "" {
+	id -= l.first
+	if l.offsets != "" {
 		return l.search(id)
 	}
 	return id

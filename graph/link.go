@@ -43,7 +43,8 @@ func (m *mutation) changeEnds(id RelationshipID, r Relationship, exists bool) {
 		m.linker = linkers.Get().(*linker)
 		m.unlinked = append(m.linker.ends[:0], m.unlinked...)
 	}
-	if m.unlinked = append(m.unlinked, out, in); m.peeked || len(m.unlinked) == 1<<unlinkedBits {
+	m.unlinked = append(m.unlinked, out, in)
+	if m.peeked || len(m.unlinked) == 1<<unlinkedBits {
 		m.link()
 	}
 }
@@ -51,7 +52,8 @@ func (m *mutation) changeEnds(id RelationshipID, r Relationship, exists bool) {
 // link adds the waiting ends to their nodes.
 func (m *mutation) link() {
 	ends, k := m.unlinked, m.linker
-	m.unlinked, m.linker = m.buffers.ends[:0], nil
+	m.unlinked = m.buffers.ends[:0]
+	m.linker = nil
 	if k == nil {
 		for _, end := range ends {
 			m.g.changeEnd(end, true)
@@ -59,7 +61,8 @@ func (m *mutation) link() {
 		return
 	}
 	defer linkers.Put(k)
-	k.ends, k.order = ends, k.order[:0]
+	k.ends = ends
+	k.order = k.order[:0]
 	for i, end := range ends {
 		k.order = append(k.order, uint64(end.self)<<unlinkedBits|uint64(i))
 	}
@@ -133,7 +136,8 @@ func (k *linker) linkPage(g *Graph, p *edgePage, ends []nodeEnd, order []uint64)
 		} else {
 			from := len(k.lists)
 			k.extend(a.list, self)
-			changed, bounds[slot] = changed|1<<slot, [2]int{from, len(k.lists)}
+			changed |= 1 << slot
+			bounds[slot] = [2]int{from, len(k.lists)}
 		}
 	}
 	list := func(slot uint) edgeList {

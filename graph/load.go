@@ -85,7 +85,8 @@ func (m *mutation) loadNodes(r Reader) error {
 		m.noteIncompleteNode(NodeID(id), nil, node)
 		m.deriveNode(NodeID(id), fields{}, node)
 		m.g.putNode(NodeID(id), record)
-		m.g.meta.Nodes, m.g.meta.NextNode = m.g.meta.Nodes+1, id+1
+		m.g.meta.Nodes++
+		m.g.meta.NextNode = id + 1
 		if m.g.meta.Nodes%recordsPerCompaction == 0 {
 			m.g.compactor().compact()
 		}
@@ -108,7 +109,8 @@ func (m *mutation) loadRelationships(r Reader) error {
 		}
 		m.noteIncompleteRelationship(RelationshipID(id), found.Type, propertyFields(properties))
 		m.putRelationship(RelationshipID(id), found, nil, properties, false, true)
-		m.g.meta.Relationships, m.g.meta.NextRelationship = m.g.meta.Relationships+1, id+1
+		m.g.meta.Relationships++
+		m.g.meta.NextRelationship = id + 1
 		if m.g.meta.Relationships%recordsPerCompaction == 0 {
 			m.g.compactor().compact()
 		}
@@ -159,7 +161,9 @@ func (g loader) derive() error {
 		start(func() { counts[i] = g.countPart(part, true) })
 	}
 	_ = tasks.Wait()
-	g.edges, g.meta.Nodes, g.meta.Relationships = edges, 0, 0
+	g.edges = edges
+	g.meta.Nodes = 0
+	g.meta.Relationships = 0
 	for _, part := range counts {
 		g.meta.addCounts(part)
 	}

@@ -50,14 +50,16 @@ func (g loader) usedParts() []pagePart {
 // nextPages returns up to partPages pages from a block on, and moves the block past them.
 func nextPages[P any](s *spine[P], block *uint64) (pages []*P) {
 	for p, after := pageFrom(s, *block); p != nil && len(pages) < partPages; p, after = pageFrom(s, after) {
-		pages, *block = append(pages, p), after
+		pages = append(pages, p)
+		*block = after
 	}
 	return pages
 }
 
 // addCounts adds a result of countPart.
 func (m *Meta) addCounts(part Meta) {
-	m.Nodes, m.Relationships = m.Nodes+part.Nodes, m.Relationships+part.Relationships
+	m.Nodes += part.Nodes
+	m.Relationships += part.Relationships
 	m.Bytes, m.Digest = m.Bytes+part.Bytes, m.Digest.add(part.Digest)
 }
 

@@ -143,7 +143,8 @@ func (b *pageBuilder) addPage(first NodeID, ends []byte, starts []int) (err erro
 	}
 	p := &edgePage{layout: layout{first: uint64(first)}, token: b.graph.token}
 	b.base = p.appendBase(b.base[:0], func(dst []byte, slot uint) []byte {
-		offsets, self := b.offsets[starts[2*slot]:starts[2*slot+2]], first+NodeID(slot)
+		offsets := b.offsets[starts[2*slot]:starts[2*slot+2]]
+		self := first + NodeID(slot)
 		if len(offsets) > 0 && !b.graph.hasNode(self) {
 			err = &NotFoundError{What: "node", ID: uint64(self)}
 		}

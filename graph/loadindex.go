@@ -42,7 +42,8 @@ func eachLeaf(next func() (string, bool), leaf func(keys []byte, lengths []int))
 			if key, more = next(); !more {
 				break
 			}
-			keys, lengths = append(keys, key...), append(lengths, len(key))
+			keys = append(keys, key...)
+			lengths = append(lengths, len(key))
 		}
 		if len(lengths) > 0 {
 			leaf(keys, lengths)
@@ -59,7 +60,8 @@ func (g loader) buildEntries(x *Index) error {
 	b, at := keyBuilder{}, 0
 	b.Token = g.token
 	eachLeaf(func() (string, bool) {
-		if at++; at > len(keys) {
+		at++
+		if at > len(keys) {
 			return "", false
 		}
 		if key := keys[at-1]; at == 1 || entryValues(key) != entryValues(keys[at-2]) {
@@ -69,7 +71,8 @@ func (g loader) buildEntries(x *Index) error {
 		}
 		return keys[at-1], true
 	}, b.addLeaf)
-	x.entries, x.progress = b.Tree(), nil
+	x.entries = b.Tree()
+	x.progress = nil
 	for _, id := range doubled { // NaN may occur many times
 		if err := m.checkEntry(x, id, fieldsOf(g.Graph, x.definition.Entity, id)); err != nil {
 			return err

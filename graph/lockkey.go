@@ -119,7 +119,8 @@ const keptRecentWrites = 16
 // ReportLocks makes the draft tell locker the keys of its further writes; nil ends that.
 func (d *Draft) ReportLocks(locker Locker) {
 	recent := d.m.locking.recent
-	if clear(recent); cap(recent) > keptRecentWrites {
+	clear(recent)
+	if cap(recent) > keptRecentWrites {
 		recent = nil
 	}
 	d.m.locking = locking{locker: locker, remembers: d.rebases && locker != nil, recent: recent[:0]}
@@ -182,7 +183,8 @@ func (l *locking) lockDefinition(x *IndexDefinition) {
 		return
 	}
 	l.defines = true
-	if l.locker.Want(hashLock(xxhash.Sum64String("name " + x.Name))); len(x.Properties) > 0 {
+	l.locker.Want(hashLock(xxhash.Sum64String("name " + x.Name)))
+	if len(x.Properties) > 0 {
 		l.locker.Want(hashLock(xxhash.Sum64(fmt.Append(nil, x.Kind, x.Entity, x.LabelsOrTypes, x.Properties))))
 	}
 }
@@ -234,7 +236,8 @@ func (m *mutation) lockEntry(x *Index, had, has fields) {
 		return
 	}
 	entry, _, ok := x.appendEntry(m.values[:0], has)
-	if m.values = entry; !ok {
+	m.values = entry
+	if !ok {
 		return
 	}
 	l.want(lockedWrite{hashLock(xxhash.Sum64(entry) ^ x.definition.ID*oddMultiplier), x.definition.ID, entry})

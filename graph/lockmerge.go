@@ -86,7 +86,9 @@ func hashWith(hash uint64, id NodeID) uint64 {
 
 // Report reports the remaining keys.
 func (l *MergeLock) Report() {
-	locking, variant := &l.draft.m.locking, uint64(2) // 0 and 1 are the variants of a pair
+	// 0 and 1 are the variants of a pair
+	locking := &l.draft.m.locking
+	variant := uint64(2)
 	if l.newNodes {
 		variant = l.shape | 3
 	}

@@ -117,7 +117,8 @@ func (c *comparison) sameFound(of *looks) bool {
 	spans := merged(of.spans)
 	return c.eachUnshared(c.base, c.current, NodeEntity, func(node uint64) bool {
 		id := NodeID(node)
-		a, b := c.base.nodeRecord(id), c.current.nodeRecord(id)
+		a := c.base.nodeRecord(id)
+		b := c.current.nodeRecord(id)
 		if was.label == is.label && was.key == is.key && bytes.Equal(a, b) {
 			return true
 		}

@@ -125,7 +125,9 @@ type boundedReader struct {
 // Scan implements Reader.
 func (b *boundedReader) Scan(kind recordkey.Kind, from []byte, fn func(suffix, value []byte) error) error {
 	return b.Reader.Scan(kind, from, func(suffix, value []byte) error {
-		if b.records, b.bytes = b.records+1, b.bytes+len(value); b.records >= memoryCheckInterval || b.bytes >= memoryCheckBytes {
+		b.records++
+		b.bytes += len(value)
+		if b.records >= memoryCheckInterval || b.bytes >= memoryCheckBytes {
 			b.records, b.bytes = 0, 0
 			if found := b.g.MemoryBytes() + b.g.meta.Relationships*estimatedEdgeBytes; found > b.maxBytes {
 				return &TooLargeError{MaxBytes: b.maxBytes, FoundBytes: found}

@@ -70,7 +70,8 @@ func (s MergeSearch) Part(entity EntityKind, name string, properties *value.Map)
 	keys, ordered := few[:0], buffer[:0]
 	for i := range properties.Len() {
 		key, v := properties.At(i)
-		keys, ordered = append(keys, key), value.AppendOrdered(ordered, v)
+		keys = append(keys, key)
+		ordered = value.AppendOrdered(ordered, v)
 	}
 	if bytes := s.patterns.add(entity, name, keys, xxhash.Sum64(ordered)); s.reads != nil {
 		s.reads.bytes += bytes
@@ -79,7 +80,8 @@ func (s MergeSearch) Part(entity EntityKind, name string, properties *value.Map)
 
 // Undescribed stands for Part and End where the pattern is not known before its search.
 func (s MergeSearch) Undescribed() {
-	if s.End(); s.reads == nil {
+	s.End()
+	if s.reads == nil {
 		s.patterns.any = true
 	}
 }
@@ -95,7 +97,8 @@ func (s MergeSearch) End() {
 func (p *patterns) add(entity EntityKind, name string, keys []string, hash uint64) (bytes int) {
 	i := slices.IndexFunc(p.shapes, func(s *shape) bool { return s.entity == entity && s.name == name && slices.Equal(s.keys, keys) })
 	if i < 0 {
-		if p.any = p.any || len(p.shapes) == maxShapes; p.any {
+		p.any = p.any || len(p.shapes) == maxShapes
+		if p.any {
 			return 0
 		}
 		i, p.shapes = len(p.shapes), append(p.shapes, &shape{entity, strings.Clone(name), cloneStrings(keys), distinct[uint64]{}})
@@ -192,7 +195,8 @@ func (c *comparison) gainedOnlyIgnored(a, b adjacency, d Direction, inBase, inCu
 	}
 	var had, has []Type
 	if inBase != unknownName || inCurrent != unknownName {
-		had, has = typeList(inBase), typeList(inCurrent)
+		had = typeList(inBase)
+		has = typeList(inCurrent)
 	}
 	var e Expansion
 	kept := uint64(0)
@@ -220,7 +224,8 @@ func (c *comparison) spanGainedOnlyIgnored(a, b *Index, s indexSpan) bool {
 	if c.patterns == nil {
 		return false
 	}
-	was, is := btree.From(&a.entries, s.from), btree.From(&b.entries, s.from)
+	was := btree.From(&a.entries, s.from)
+	is := btree.From(&b.entries, s.from)
 	next := func(of *btree.Cursor[string, struct{}]) string {
 		if key, _, ok := btree.Next(of); ok && key < s.to {
 			return key

@@ -75,7 +75,8 @@ func (m *Meta) figures() [9]*uint64 {
 func decodeMeta(record []byte) (Meta, error) {
 	var m Meta
 	r := frameReader{rest: record}
-	format, fields := r.byte(), r.array()
+	format := r.byte()
+	fields := r.array()
 	for _, n := range m.figures() {
 		*n = r.uint()
 	}

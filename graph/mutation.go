@@ -111,7 +111,8 @@ func doubled[T any](buffer []T, room int) []T {
 // list returns the ids without duplicates.
 func (l *idList) list() []uint64 {
 	if l.doubled {
-		l.ids, l.doubled = unique(l.ids), false
+		l.ids = unique(l.ids)
+		l.doubled = false
 	}
 	return l.ids
 }
@@ -137,9 +138,13 @@ func (m *mutation) begin(of entities) *mutation {
 	m.entities = of
 	g, r := of.g, &m.buffers
 	m.resolvedProperties = r.resolvedProperties[:0]
-	m.labels, m.resolved = r.labels[:0], r.resolved[:0]
-	m.record, m.values, m.others = r.record[:0], r.values[:0], r.others[:0]
-	m.digests.buffer, m.unlinked = r.hashed[:0], r.ends[:0]
+	m.labels = r.labels[:0]
+	m.resolved = r.resolved[:0]
+	m.record = r.record[:0]
+	m.values = r.values[:0]
+	m.others = r.others[:0]
+	m.digests.buffer = r.hashed[:0]
+	m.unlinked = r.ends[:0]
 	m.touched.nodes.ids, m.touched.relationships.ids = r.ids[0][:0], r.ids[1][:0]
 	m.touched.nodes.reset(g.meta.NextNode)
 	m.touched.relationships.reset(g.meta.NextRelationship)
@@ -151,7 +156,8 @@ func (m *mutation) end() { *m = mutation{digests: digester{hash: m.digests.hash}
 
 // settle links new relationships, compacts the pages, and adds the size and digest of the touched entities to meta.
 func (m *mutation) settle() error {
-	m.watch.unsettled, m.watch.unhashedNames = 0, 0
+	m.watch.unsettled = 0
+	m.watch.unhashedNames = 0
 	m.link()
 	m.g.compactor().compact()
 	meta := &m.g.meta
@@ -188,7 +194,8 @@ func (m *mutation) settle() error {
 
 // addDigest adds the digest of an entity to meta, and keeps it in large unless that is nil.
 func (m *mutation) addDigest(d Digest, large *largeRecord) {
-	if m.g.meta.Digest = m.g.meta.Digest.add(d); large != nil {
+	m.g.meta.Digest = m.g.meta.Digest.add(d)
+	if large != nil {
 		large.digest = d
 	}
 }

@@ -26,7 +26,8 @@ type suspects struct {
 const maxSuspects = 4096
 
 func (s *suspects) add(kind nameKind, id uint32) {
-	if s.complete = s.complete && len(s.list) < maxSuspects; s.complete {
+	s.complete = s.complete && len(s.list) < maxSuspects
+	if s.complete {
 		s.list = append(s.list, nameID{kind, id})
 	}
 }
@@ -43,7 +44,9 @@ func (d *Draft) FreeUnusedNames() error {
 			return err
 		}
 	}
-	d.m.suspects, d.m.g.namesUsed, d.frozen = suspects{complete: true}, true, nil
+	d.m.suspects = suspects{complete: true}
+	d.m.g.namesUsed = true
+	d.frozen = nil
 	return nil
 }
 
@@ -65,7 +68,8 @@ func (m *mutation) unusedNames() (unused []nameID) {
 		if seen == nil {
 			seen = map[nameID]bool{}
 		}
-		seen[name], unused = true, append(unused, name)
+		seen[name] = true
+		unused = append(unused, name)
 	}
 	for _, name := range m.suspects.list {
 		check(name)
@@ -158,7 +162,9 @@ func (d *Draft) Introduce(labels, types, keys []string) (added bool) {
 		for _, name := range list {
 			if _, known := n.id(name); !known && name != "" && len(name) <= maxIntroducedNameBytes && btree.Len(&n.byName) < most {
 				n.add(name, g.token)
-				added, d.namesAdjusted, d.frozen = true, true, nil
+				added = true
+				d.namesAdjusted = true
+				d.frozen = nil
 			}
 		}
 	}

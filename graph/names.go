@@ -83,7 +83,8 @@ func (n *names) set(id uint64, name string, token uint64) {
 	for ; n.end < id; n.end++ {
 		n.ownFreed().gaps.add(n.end, token)
 	}
-	name, n.end = strings.Clone(name), max(n.end, id+1)
+	name = strings.Clone(name)
+	n.end = max(n.end, id+1)
 	n.longest = max(n.longest, len(name))
 	*ownItem(&n.byID, id, token) = name
 	btree.Set(&n.byName, name, uint32(id), token)
@@ -91,7 +92,8 @@ func (n *names) set(id uint64, name string, token uint64) {
 
 // remove removes a name to which nothing refers.
 func (n *names) remove(id uint32, token uint64) {
-	at, gaps := ownItem(&n.byID, uint64(id), token), &n.ownFreed().gaps
+	at := ownItem(&n.byID, uint64(id), token)
+	gaps := &n.ownFreed().gaps
 	btree.Remove(&n.byName, *at, token)
 	*at = ""
 	for gaps.add(uint64(id), token); n.end > 0 && gaps.has(n.end-1); n.end-- {
@@ -100,7 +102,8 @@ func (n *names) remove(id uint32, token uint64) {
 }
 
 func (n *names) compact(token uint64) {
-	if compactTable(&n.byID, nil); n.freed != nil {
+	compactTable(&n.byID, nil)
+	if n.freed != nil {
 		compactSpine(&n.freed.gaps.pages, token, false)
 	}
 }

@@ -67,7 +67,8 @@ func (g *Graph) flatWords() (skipped, words uint64) {
 		return 0, 0
 	}
 	skipped = p.first / setSize * setWords
-	if words = g.meta.NextNode/setSize*setWords - skipped; words > maxFlatWordsPerNode*g.meta.Nodes {
+	words = g.meta.NextNode/setSize*setWords - skipped
+	if words > maxFlatWordsPerNode*g.meta.Nodes {
 		return 0, 0
 	}
 	return skipped, words + setWords
@@ -78,7 +79,8 @@ func (s *nodeSet) flatten(skipped, words uint64) {
 	if s.all() || words == 0 {
 		return
 	}
-	s.flat, s.skipped = s.sets[0].flatten(make([]uint64, words), skipped), skipped
+	s.flat = s.sets[0].flatten(make([]uint64, words), skipped)
+	s.skipped = skipped
 	if len(s.sets) > 1 {
 		other := make([]uint64, words)
 		for _, set := range s.sets[1:] {
@@ -110,7 +112,8 @@ func (s *nodeSet) count(l edgeList, from, to int) (n uint64) {
 		return uint64(to - from)
 	}
 	w := l.widths()
-	shift, stride := shiftFor(w.other), w.stride()
+	shift := shiftFor(w.other)
+	stride := w.stride()
 	for at, last := l.offset(from+1), l.offset(to); at <= last; at += stride {
 		other := l.idBefore(at, shift)
 		if s.flat != nil {

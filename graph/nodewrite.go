@@ -97,7 +97,8 @@ func (m *mutation) writeNode(id NodeID, old, record []byte) error {
 	if err := m.checkRecordSize(len(record)); err != nil {
 		return err
 	}
-	had, has := nodeFields(old), nodeFields(record)
+	had := nodeFields(old)
+	has := nodeFields(record)
 	if m.locking.all {
 		m.lockNode(had, has)
 	}
@@ -145,10 +146,13 @@ func (g *Graph) putNode(id NodeID, record []byte) {
 
 // deriveNode updates everything derived from a node's record: label sets, key counts and index entries.
 func (m *mutation) deriveNode(id NodeID, had, has fields) {
-	before, after := scanLabels(had.record), scanLabels(has.record)
+	before := scanLabels(had.record)
+	after := scanLabels(has.record)
 	if before.left != after.left {
 		// Both have the same order, and one contains the other.
-		more, fewer, added := after, before, after.left > before.left
+		more := after
+		fewer := before
+		added := after.left > before.left
 		if !added {
 			more, fewer = before, after
 		}

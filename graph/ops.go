@@ -100,8 +100,10 @@ func (r *opReader) close() {
 // readOps returns a reader for changes.
 func readOps(c Changes) (*opReader, error) {
 	r := closedOpReaders.Get().(*opReader)
-	r.frame.rest, r.strings = c.Ops, len(c.Strings)
-	r.current.names, r.current.properties = r.names[:0], r.properties[:0]
+	r.frame.rest = c.Ops
+	r.strings = len(c.Strings)
+	r.current.names = r.names[:0]
+	r.current.properties = r.properties[:0]
 	if len(c.Strings) > math.MaxInt32 || (len(c.Ops) > 0 && r.frame.byte() != opsFormat) {
 		return nil, malformed("operations of an unknown format")
 	}
@@ -141,7 +143,9 @@ func (r *opReader) next() (*op, error) {
 	case opCreateIndex, opCreateConstraint:
 		r.definition()
 	case opRaiseIDs:
-		o.start, o.end, o.id = f.uint(), f.uint(), f.uint()
+		o.start = f.uint()
+		o.end = f.uint()
+		o.id = f.uint()
 	case opSetExpiry:
 		o.id, o.bytes = f.uint(), f.uint()
 		f.bad = f.bad || !new(Expiry).setPauseNumber(o.id) || o.bytes > math.MaxInt64
@@ -150,7 +154,8 @@ func (r *opReader) next() (*op, error) {
 	case opAppendEvent:
 		o.event = f.eventRecord()
 	case opFreeName:
-		if o.id = f.uint(); o.id >= uint64(nameKinds) {
+		o.id = f.uint()
+		if o.id >= uint64(nameKinds) {
 			f.bad = true
 		}
 		r.name()
@@ -187,11 +192,13 @@ func (r *opReader) definition() {
 // searchDefinition reads the definition of a vector or full-text index.
 func (r *opReader) searchDefinition() {
 	o, f := &r.current, &r.frame
-	kind, entity := f.uint(), f.uint()
+	kind := f.uint()
+	entity := f.uint()
 	if kind > uint64(LookupIndex) || entity > uint64(RelationshipEntity) {
 		f.bad = true
 	}
-	o.search.kind, o.entity = IndexKind(kind), EntityKind(entity)
+	o.search.kind = IndexKind(kind)
+	o.entity = EntityKind(entity)
 	r.name()
 	r.nameList()
 	o.search.over = len(o.names) - 1
@@ -202,7 +209,8 @@ func (r *opReader) searchDefinition() {
 		f.bad = true
 		return
 	}
-	f.rest, o.search.settings = rest, settings.Map()
+	f.rest = rest
+	o.search.settings = settings.Map()
 	f.bad = !o.search.kind.holds(o.search.settings)
 }
 
@@ -217,7 +225,8 @@ func (r *opReader) name() {
 
 func (r *opReader) nameList() {
 	for range r.frame.array() {
-		if r.name(); r.frame.bad {
+		r.name()
+		if r.frame.bad {
 			return
 		}
 	}

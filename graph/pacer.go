@@ -16,7 +16,8 @@ type pacer struct {
 
 // step counts the work on some bytes of records, pauses if that is due, and reports whether the work may go on.
 func (p *pacer) step(bytes int) bool {
-	if p.unpaused += stepBytes + bytes; p.unpaused >= bytesBetweenPauses && p.pause != nil && p.err == nil {
+	p.unpaused += stepBytes + bytes
+	if p.unpaused >= bytesBetweenPauses && p.pause != nil && p.err == nil {
 		p.unpaused = 0
 		p.err = p.pause()
 	}

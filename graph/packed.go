@@ -103,10 +103,13 @@ func (p *packed) setAll(records *[pageSize]recordPlace) {
 		case from.page == nil:
 		case from.page.isLarge(from.slot):
 			l := *from.page.largeAt(from.slot)
-			if l.slot = uint8(slot); l.inSlab { // any other has memory of its own, which pages can share
-				l.data, l.inSlab = slices.Clone(l.data), false
+			l.slot = uint8(slot)
+			if l.inSlab { // any other has memory of its own, which pages can share
+				l.data = slices.Clone(l.data)
+				l.inSlab = false
 			}
-			p.large, p.length[slot] = append(p.large, l), lengthLarge
+			p.large = append(p.large, l)
+			p.length[slot] = lengthLarge
 		default:
 			p.set(uint64(slot), from.page.at(from.slot))
 		}
@@ -132,8 +135,11 @@ func (p *packed) remove(slot uint64) {
 
 // compact copies the records to a new arena with room for more bytes.
 func (p *packed) compact(room int) {
-	old, garbage := p.arena, int(p.garbage)
-	p.arena, p.garbage, p.shared = make([]byte, 0, len(old)-garbage+room), 0, false
+	old := p.arena
+	garbage := int(p.garbage)
+	p.arena = make([]byte, 0, len(old)-garbage+room)
+	p.garbage = 0
+	p.shared = false
 	if garbage == 0 {
 		p.arena = append(p.arena, old...)
 		return
@@ -144,9 +150,12 @@ func (p *packed) compact(room int) {
 			continue
 		}
 		if start := int(p.start[slot]); start != to {
-			p.arena, from, to = append(p.arena, old[from:to]...), start, start
+			p.arena = append(p.arena, old[from:to]...)
+			from = start
+			to = start
 		}
-		p.start[slot], to = uint16(len(p.arena)+to-from), to+int(n)
+		p.start[slot] = uint16(len(p.arena) + to - from)
+		to += int(n)
 	}
 	p.arena = append(p.arena, old[from:to]...)
 }

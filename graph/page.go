@@ -61,8 +61,10 @@ const minLinkIDBytes = 3
 func (p *relationshipPage) linkBytes() uint64 { return 2 + 2*uint64(p.idBytes) }
 
 func (p *relationshipPage) link(slot uint64) Relationship {
-	size, shift := p.linkBytes(), shiftFor(int(p.idBytes))&63
-	head, tail := binary.LittleEndian.Uint64(p.links[slot*size:]), binary.LittleEndian.Uint64(p.links[slot*size+size-8:])
+	size := p.linkBytes()
+	shift := shiftFor(int(p.idBytes)) & 63
+	head := binary.LittleEndian.Uint64(p.links[slot*size:])
+	tail := binary.LittleEndian.Uint64(p.links[slot*size+size-8:])
 	return Relationship{Type(uint16(head)), NodeID(head >> 16 << shift >> shift), NodeID(tail >> shift)}
 }
 
@@ -139,7 +141,8 @@ func (p *relationshipPage) fill(_ []uint64, pages []*relationshipPage) {
 		q.eachMoved(q.live, &p.layout, func(from, to uint64) {
 			p.setLink(to, q.link(from))
 			p.live |= 1 << to
-			if properties[to] = (recordPlace{q.properties, from}); q.propertiesAt(from) != nil && p.properties == nil {
+			properties[to] = recordPlace{q.properties, from}
+			if q.propertiesAt(from) != nil && p.properties == nil {
 				p.properties = &packed{}
 			}
 		})

@@ -70,9 +70,13 @@ func (d *Draft) nextPart(o *op, from, strings int) error {
 		d.parts.failed = true
 		return err
 	}
-	d.parts.on, d.parts.taken, d.parts.limits = p.Built, d.parts.taken+d.count, next
+	d.parts.on = p.Built
+	d.parts.taken += d.count
+	d.parts.limits = next
 	d.base, d.m.g.meta.Stamp, d.frozen = p.Changes.Stamp, d.parts.stamp(), nil
-	d.ops, d.count, d.m.cost.changed = d.ops[:0], 0, 0
+	d.ops = d.ops[:0]
+	d.count = 0
+	d.m.cost.changed = 0
 	d.m.watch.elapsed = 0
 	d.table.truncate(0)
 	for i, ref := range o.names {

@@ -34,7 +34,8 @@ func (g *Graph) Paths() Paths { return Paths{g} }
 // more. It does not enumerate them: its time is at most proportional to nodes and relationships. It calls pause regularly
 // and returns its error. The version must not be tracked.
 func (g Paths) CountPaths(c Chain, pause func() error) (n uint64, err error) {
-	p, first := pathCounter{graph: g.Graph, pause: pause}, c.Hops[0]
+	p := pathCounter{graph: g.Graph, pause: pause}
+	first := c.Hops[0]
 	back := Hop{first.Direction.Opposite(), first.Types, c.Labels}
 	switch len(c.Hops) {
 	case 1:
@@ -50,7 +51,9 @@ func (g Paths) CountPaths(c Chain, pause func() error) (n uint64, err error) {
 // CountPathsCost returns about how many nodes CountPaths visits, and how much memory it takes at most.
 func (g Paths) CountPathsCost(c Chain) (nodes, bytes uint64) {
 	_, words := g.flatWords()
-	nodes, bytes = uint64(g.edges.pages), 5*8*words // every page is looked at, and up to four sets are flat, with one as scratch
+	// every page is looked at, and up to four sets are flat, with one as scratch
+	nodes = uint64(g.edges.pages)
+	bytes = 5 * 8 * words
 	switch len(c.Hops) {
 	case 1:
 		return nodes + g.MostWith(c.Labels), bytes
@@ -79,7 +82,9 @@ func (p *pathCounter) oneHop(labels []Label, h Hop) error {
 }
 
 func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
-	left, right, both := p.reach(back), p.reach(on), p.graph.Paths().Reach(common(back, on))
+	left := p.reach(back)
+	right := p.reach(on)
+	both := p.graph.Paths().Reach(common(back, on))
 	onlyLoops := back.Direction != Both && on.Direction == back.Direction.Opposite()
 	if !onlyLoops {
 		both.ends = p.flattened(both.ends)
@@ -110,7 +115,8 @@ func (p *pathCounter) twoHops(back Hop, labels []Label, on Hop) error {
 // throughSmall counts the ways in and out again of a page's nodes with few relationships and no loop, and returns the slots of
 // the others. The loop calls nothing, so that its misses of the cache overlap.
 func (p *pathCounter) throughSmall(page *edgePage, slots uint32) (others uint32) {
-	paths, others := 0, slots&page.inHubs
+	paths := 0
+	others = slots & page.inHubs
 	for ; slots != 0; slots &= slots - 1 {
 		if list := page.list(uint(bits.TrailingZeros32(slots))); list.mayLoop() {
 			others |= slots & -slots
@@ -125,7 +131,9 @@ func (p *pathCounter) throughSmall(page *edgePage, slots uint32) (others uint32)
 
 // threeHops counts for each relationship that the middle hop takes, from a node b to a node c.
 func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
-	left, middle, right := p.reach(back), p.reach(over), p.reach(on)
+	left := p.reach(back)
+	middle := p.reach(over)
+	right := p.reach(on)
 	ways := p.graph.Paths().newWays()
 	err := p.eachNode(over.Labels, func(a adjacency, c NodeID) (err error) {
 		ways.of(c).right, err = right.count(a, c, p.pause)
@@ -143,7 +151,8 @@ func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
 		mark := func(x Relationship, c NodeID) {
 			if right.takes(c, x) {
 				from := ways.of(c)
-				if from.twice++; from.twice == 1 {
+				from.twice++
+				if from.twice == 1 {
 					marked = append(marked, from)
 				}
 			}
@@ -160,7 +169,8 @@ func (p *pathCounter) threeHops(back Hop, labels []Label, over, on Hop) error {
 			return err
 		}
 		return middle.each(a, b, p.pause, func(x Relationship, c NodeID) {
-			inLeft, inRight := oneIf(left.takes(b, x)), oneIf(right.takes(c, x))
+			inLeft := oneIf(left.takes(b, x))
+			inRight := oneIf(right.takes(c, x))
 			from := ways.of(c)
 			p.add(lefts-inLeft, from.right-inRight, from.twice-inLeft*inRight)
 		})
@@ -196,7 +206,8 @@ func (w *waysByNode) place(id NodeID) NodeID {
 	high, low := bits.Mul64(uint64(id), 0x9e3779b97f4a7c15)
 	at, _ := bits.Mul64((high^low)*0x9e3779b97f4a7c15, uint64(len(w.keys)))
 	for w.keys[at] != 0 && w.keys[at] != id+1 {
-		if at++; at == uint64(len(w.keys)) {
+		at++
+		if at == uint64(len(w.keys)) {
 			at = 0
 		}
 	}
@@ -237,7 +248,8 @@ func (p *pathCounter) flattened(s nodeSet) nodeSet {
 func (p *pathCounter) add(lefts, rights, twice uint64) {
 	high, low := bits.Mul64(lefts, rights)
 	total, carry := bits.Add64(p.total, low-twice, 0)
-	if p.total = total; high|carry != 0 {
+	p.total = total
+	if high|carry != 0 {
 		p.total = math.MaxUint64
 	}
 }
@@ -249,7 +261,8 @@ func (p *pathCounter) eachNode(labels []Label, visit func(adjacency, NodeID) err
 
 // eachPage visits the pages of edges, each with a bit for every slot whose node has the labels. It pauses for each.
 func (p *pathCounter) eachPage(labels []Label, visit func(page *edgePage, slots uint32) error) error {
-	set, nodes := p.flattened(p.graph.nodesWith(labels)), &p.graph.edges
+	set := p.flattened(p.graph.nodesWith(labels))
+	nodes := &p.graph.edges
 	for page, after := pageFrom(nodes, 0); page != nil; page, after = pageFrom(nodes, after) {
 		if err := p.pause(); err != nil {
 			return err

@@ -35,7 +35,9 @@ func (d *Draft) DeleteNodeOrDefer(id NodeID) (gone bool, err error) {
 		pending = *g.pending
 	}
 	pending.add(uint64(id), g.token)
-	g.pending, d.frozen, d.begun = &pending, nil, nil
+	g.pending = &pending
+	d.frozen = nil
+	d.begun = nil
 	return false, nil
 }
 
@@ -61,7 +63,8 @@ func endPending(g *Graph, id NodeID) {
 	}
 	pending := *g.pending
 	pending.remove(uint64(id), g.token)
-	if g.pending = &pending; pending.count == 0 {
+	g.pending = &pending
+	if pending.count == 0 {
 		g.pending = nil
 	}
 }

@@ -28,11 +28,13 @@ func (m *mutation) applyProperties(t *stringTable, o *op, entity EntityKind) (in
 	defer recordBuffers.Put(buffer)
 	labels := old[:max(len(old)-len(had), 0)]
 	merged, err := m.mergeProperties(append((*buffer)[:0], labels...), had, writes)
-	if *buffer = merged.record; err != nil || merged.changed == 0 {
+	*buffer = merged.record
+	if err != nil || merged.changed == 0 {
 		return 0, err
 	}
 	has := merged.record[len(labels):]
-	if m.written = writes; entity == NodeEntity {
+	m.written = writes
+	if entity == NodeEntity {
 		err = m.writeNode(NodeID(o.id), old, merged.record)
 	} else {
 		m.cost.rewrite(had)
@@ -65,15 +67,18 @@ type mergedProperties struct {
 // mergeProperties appends encoded properties to dst, with writes laid over them. The writes must be sorted by name, and null removes
 // a property. What lies between two writes is copied in one piece.
 func (m *mutation) mergeProperties(dst, had []byte, writes []property) (mergedProperties, error) {
-	s, previous := scanProperties(had), ""
+	s := scanProperties(had)
+	previous := ""
 	merged := mergedProperties{record: appendMap(dst, s.left)}
-	count, headerEnd := s.left, len(merged.record)
+	count := s.left
+	headerEnd := len(merged.record)
 	for i, w := range writes {
 		name := m.g.PropertyKeyName(w.key)
 		if i > 0 && name <= previous {
 			return merged, malformed("properties that are not sorted by name")
 		}
-		if previous = name; len(w.value) > MaxPropertyBytes {
+		previous = name
+		if len(w.value) > MaxPropertyBytes {
 			return merged, &LimitError{Limit: "property bytes", Max: MaxPropertyBytes, Found: uint64(len(w.value))}
 		}
 		passed, before := s.seek(m.g, name)
@@ -108,11 +113,13 @@ func (s *propertyScan) seek(g *Graph, name string) (passed, raw []byte) {
 func (p *mergedProperties) write(before []byte, w property) {
 	if w.value[0] == encodedNull {
 		if before != nil {
-			p.changed, p.removed = p.changed+1, p.removed+1
+			p.changed++
+			p.removed++
 		}
 		return
 	}
-	if p.record = append(appendUint(p.record, uint64(w.key)), w.value...); before == nil {
+	p.record = append(appendUint(p.record, uint64(w.key)), w.value...)
+	if before == nil {
 		p.added++
 	}
 	if !bytes.Equal(before, w.value) {
@@ -128,13 +135,16 @@ func (m *mutation) countKeys(had, has []byte) {
 }
 
 func (m *mutation) recountKeys(had, has []byte) {
-	g, before, after := m.g, scanProperties(had), scanProperties(has)
+	g := m.g
+	before := scanProperties(had)
+	after := scanProperties(has)
 	for p, ok := after.next(); ok; p, ok = after.next() {
 		*ownItem(&g.keyUses, uint64(p.key), g.token)++
 	}
 	for p, ok := before.next(); ok; p, ok = before.next() {
 		uses := ownItem(&g.keyUses, uint64(p.key), g.token)
-		if *uses--; *uses == 0 {
+		*uses--
+		if *uses == 0 {
 			m.suspects.add(keyNames, uint32(p.key))
 		}
 	}

@@ -80,7 +80,8 @@ func (c *comparison) resolve(kind nameKind, name nameRef) (inBase, inCurrent uin
 
 // sameLabels compares the labels in two records of a node.
 func (c *comparison) sameLabels(a, b []byte) bool {
-	was, is := scanLabels(a), scanLabels(b)
+	was := scanLabels(a)
+	is := scanLabels(b)
 	same := was.left == is.left && (a == nil) == (b == nil)
 	for l, ok := was.next(); ok && same; l, ok = was.next() {
 		other, _ := is.next()
@@ -91,7 +92,8 @@ func (c *comparison) sameLabels(a, b []byte) bool {
 
 // sameProperties compares two encoded maps.
 func (c *comparison) sameProperties(a, b []byte) bool {
-	was, is := scanProperties(a), scanProperties(b)
+	was := scanProperties(a)
+	is := scanProperties(b)
 	same := was.left == is.left && (len(a) == 0) == (len(b) == 0)
 	for p, ok := was.next(); ok && same; p, ok = was.next() {
 		q, _ := is.next()
@@ -166,7 +168,8 @@ func (c *comparison) property(name nameRef) func(a, b []byte) bool {
 func (c *comparison) eachNode(what string, ids *idReads, same func(a, b []byte) bool) bool {
 	return c.eachRead(ids, func(page uint64) bool { return pageAt(&c.base.nodes, page) == pageAt(&c.current.nodes, page) },
 		func(id uint64) bool {
-			a, b := c.base.nodeRecord(NodeID(id)), c.current.nodeRecord(NodeID(id))
+			a := c.base.nodeRecord(NodeID(id))
+			b := c.current.nodeRecord(NodeID(id))
 			return c.step(len(a)+len(b)) && (same(a, b) || c.differs(what, id))
 		})
 }
@@ -207,7 +210,8 @@ func (c *comparison) expansions(r *searchReads) bool {
 func (c *comparison) eachExpansion(ids *idReads, d Direction, inBase, inCurrent uint32) bool {
 	return c.eachRead(ids, func(page uint64) bool { return pageAt(&c.base.edges, page) == pageAt(&c.current.edges, page) },
 		func(id uint64) bool {
-			a, b := c.base.adjacencyOf(NodeID(id)), c.current.adjacencyOf(NodeID(id))
+			a := c.base.adjacencyOf(NodeID(id))
+			b := c.current.adjacencyOf(NodeID(id))
 			if same := a.same(b); same || !c.stepEdges(b, d) {
 				return same && c.step(0)
 			}

@@ -85,7 +85,8 @@ func addDistinct[T comparable](d *distinct[T], item T) {
 			d.seen[old] = struct{}{}
 		}
 	}
-	if d.list = append(d.list, item); d.seen != nil {
+	d.list = append(d.list, item)
+	if d.seen != nil {
 		d.seen[item] = struct{}{}
 	}
 }
@@ -148,7 +149,9 @@ func (k *keyedReads) set(name nameRef) *idReads {
 				k.byName = map[string]*idReads{}
 			}
 			added := freshReads{strings.Clone(name.name), &idReads{}}
-			k.fresh, k.byName[added.name], ids = append(k.fresh, added), added.ids, added.ids
+			k.fresh = append(k.fresh, added)
+			k.byName[added.name] = added.ids
+			ids = added.ids
 		}
 		return ids
 	}

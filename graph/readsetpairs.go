@@ -70,7 +70,8 @@ func (c *comparison) paired(r *searchReads) bool {
 		var inBase, inCurrent []Type
 		if !p.anyType {
 			was, is := c.resolve(typeNames, p.typ)
-			inBase, inCurrent = typeList(was), typeList(is)
+			inBase = typeList(was)
+			inCurrent = typeList(is)
 		}
 		if !slices.Equal(c.base.between(p, inBase), slices.DeleteFunc(c.current.between(p, inCurrent), c.ignoresRelationship)) {
 			return c.differs("the relationships from node %d to node %d", p.start, p.end)
@@ -89,9 +90,13 @@ func typeList(id uint32) []Type {
 
 // between returns the relationships of a pair, sorted by type and id. It searches from the node that has fewer.
 func (g *Graph) between(p pairRead, types []Type) (found []RelationshipID) {
-	from, other, d := p.start, p.end, Outgoing
+	from := p.start
+	other := p.end
+	d := Outgoing
 	if g.Degree(p.end, Incoming, types) < g.Degree(p.start, Outgoing, types) {
-		from, other, d = p.end, p.start, Incoming
+		from = p.end
+		other = p.start
+		d = Incoming
 	}
 	e := g.Expand(from, d, types)
 	for e.Next() {

@@ -107,7 +107,8 @@ func (c *comparison) spans(r *searchReads) bool {
 	})
 	var gone distinct[*IndexDefinition]
 	for _, s := range r.spans.list {
-		a, b := c.base.Schema().wholeIndex(s.index), current.Schema().wholeIndex(s.index)
+		a := c.base.Schema().wholeIndex(s.index)
+		b := current.Schema().wholeIndex(s.index)
 		switch {
 		case a != b && !c.step(changedSpanBytes):
 			return false
@@ -163,7 +164,8 @@ func (c *comparison) sameWithoutIndex(d *IndexDefinition, all []indexSpan) bool 
 	was, _ := c.base.Schema().indexOver(*d)
 	is, _ := c.current.Schema().indexOver(*d)
 	return c.eachUnshared(c.base, c.current, d.Entity, func(id uint64) bool {
-		a, b := c.base.Schema().entryOf(was, id), c.current.Schema().entryOf(is, id)
+		a := c.base.Schema().entryOf(was, id)
+		b := c.current.Schema().entryOf(is, id)
 		return bytes.Equal(a, b) || !among(spans, a) && !among(spans, b) || c.ignores(d.Entity, id)
 	})
 }

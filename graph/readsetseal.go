@@ -119,8 +119,10 @@ func (r *ReadSet) addNames(to, from *nameReads) {
 
 // rebase prepares the set for a later base, and drops what was read since Seal.
 func (r *ReadSet) rebase(later *Graph) {
-	if r.names = new(*r.names); r.sealed != nil { // a copy does not keep the old base in memory
-		if r.sealed.names = r.names; r.sealed.merges != nil {
+	r.names = new(*r.names)
+	if r.sealed != nil { // a copy does not keep the old base in memory
+		r.sealed.names = r.names
+		if r.sealed.merges != nil {
 			r.sealed.merges.rebased = true
 		}
 	}

@@ -46,7 +46,8 @@ func (d *Draft) Rebase(later *Graph, pause func() error, reserver Reserver) (*Dr
 			moved.OnLongWork(nil)
 			moved.SetReserver(nil)
 		}()
-		if moved.AllowRebase(); !d.Empty() {
+		moved.AllowRebase()
+		if !d.Empty() {
 			if err := replayFrom(moved, d.origin, d.Changes(), r == nil); err != nil {
 				return nil, err
 			}
@@ -59,7 +60,9 @@ func (d *Draft) Rebase(later *Graph, pause func() error, reserver Reserver) (*Dr
 	if r != nil {
 		r.rebase(later)
 	}
-	moved.blocks, moved.m.g.reads, moved.frozen = d.blocks, r, nil
+	moved.blocks = d.blocks
+	moved.m.g.reads = r
+	moved.frozen = nil
 	return moved, nil
 }
 
@@ -80,7 +83,8 @@ func checkUnchanged(changes Changes, earlier, later *Graph) error {
 	r, err := readOps(changes)
 	for err == nil {
 		var o *op
-		if o, err = r.next(); o == nil {
+		o, err = r.next()
+		if o == nil {
 			break
 		}
 		kind, changes := o.changedEntity()
@@ -128,9 +132,11 @@ func sameEntity(a, b *Graph, kind EntityKind, id uint64) bool {
 	if a.hasEntity(kind, id) != b.hasEntity(kind, id) {
 		return false
 	}
-	was, is := a.relationshipProperties(RelationshipID(id)), b.relationshipProperties(RelationshipID(id))
+	was := a.relationshipProperties(RelationshipID(id))
+	is := b.relationshipProperties(RelationshipID(id))
 	if kind == NodeEntity {
-		was, is = a.nodeRecord(NodeID(id)), b.nodeRecord(NodeID(id))
+		was = a.nodeRecord(NodeID(id))
+		is = b.nodeRecord(NodeID(id))
 	}
 	if a.names[labelNames].freed == b.names[labelNames].freed && a.names[keyNames].freed == b.names[keyNames].freed {
 		return bytes.Equal(was, is)
@@ -165,10 +171,12 @@ func (d *Draft) absorb(later *Graph, pause func() error) bool {
 	left := (d.count - d.absorbed) * visitsPerChange
 	for _, kind := range [...]EntityKind{NodeEntity, RelationshipEntity} {
 		if !pace.eachUnshared(base, later, kind, func(id uint64) bool {
-			if left--; sameEntity(base, later, kind, id) {
+			left--
+			if sameEntity(base, later, kind, id) {
 				return left >= 0
 			}
-			changed[kind], left = append(changed[kind], id), left-visitsPerChange
+			changed[kind] = append(changed[kind], id)
+			left -= visitsPerChange
 			return left >= 0 && !d.written.has(kind, id) && sameEntity(base, own, kind, id)
 		}) {
 			return false
@@ -193,7 +201,9 @@ func (d *Draft) absorb(later *Graph, pause func() error) bool {
 	*d.m.g = g
 	d.m.touched.nodes.reset(g.meta.NextNode)
 	d.m.touched.relationships.reset(g.meta.NextRelationship)
-	d.origin, d.base, d.absorbed = later, later.meta.Stamp, max(d.count-left/visitsPerChange, d.absorbed+copied/absorbedBytesPerChange)
+	d.origin = later
+	d.base = later.meta.Stamp
+	d.absorbed = max(d.count-left/visitsPerChange, d.absorbed+copied/absorbedBytesPerChange)
 	d.mixed = true
 	return true
 }

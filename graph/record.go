@@ -132,7 +132,8 @@ func findProperty(properties []byte, key PropertyKey) []byte {
 	}
 	n, at := readCount(properties, 0x80, 0xde)
 	for ; n > 0; n-- {
-		found, width := uint64(properties[at]), 1
+		found := uint64(properties[at])
+		width := 1
 		if found >= 0x80 {
 			found, width = readUint(properties[at:])
 		}
@@ -180,7 +181,8 @@ func checkProperties(r *frameReader, g *Graph) error {
 		if !g.names[keyNames].has(r.uint32()) {
 			return malformed("record with an unknown property key")
 		}
-		if r.raw(); r.bad {
+		r.raw()
+		if r.bad {
 			break
 		}
 	}
@@ -218,7 +220,8 @@ func appendNameRecord(dst []byte, name string) []byte {
 
 func decodeNameRecord(record []byte) (string, error) {
 	r := frameReader{rest: record}
-	format, name := r.byte(), r.text()
+	format := r.byte()
+	name := r.text()
 	if r.bad || format != recordFormat || len(r.rest) > 0 {
 		return "", malformed("name record")
 	}

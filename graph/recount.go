@@ -52,7 +52,8 @@ func (c *Recount) Step(sizeBytes int) (done bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		c.kinds, c.from = c.kinds[1:], nil
+		c.kinds = c.kinds[1:]
+		c.from = nil
 	}
 	if !c.fixed {
 		c.m.countFixed()
@@ -95,8 +96,10 @@ func (c *Recount) Check() error { return compareMeta(c.stored, c.m.g.meta) }
 // may be called once the recount is complete.
 func (c *Recount) Meta() Meta {
 	found, meta := c.m.g.meta, c.stored
-	meta.Nodes, meta.Relationships = found.Nodes, found.Relationships
-	meta.Bytes, meta.Digest = found.Bytes, found.Digest
+	meta.Nodes = found.Nodes
+	meta.Relationships = found.Relationships
+	meta.Bytes = found.Bytes
+	meta.Digest = found.Digest
 	return meta
 }
 

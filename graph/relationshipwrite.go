@@ -42,7 +42,8 @@ func (m *mutation) deleteRelationship(id RelationshipID) error {
 
 // writeRelationship creates or deletes a relationship, or replaces its properties.
 func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) error {
-	before, after := propertyFields(had), propertyFields(has)
+	before := propertyFields(had)
+	after := propertyFields(has)
 	if m.locking.all {
 		m.lockRelationship(r.Type, before, after)
 	}
@@ -86,7 +87,8 @@ func (m *mutation) writeRelationship(id RelationshipID, r Relationship, had, has
 func (m *mutation) putRelationship(id RelationshipID, r Relationship, had, has []byte, existed, exists bool) {
 	g := m.g
 	m.countKeys(had, has)
-	before, after := propertyFields(had), propertyFields(has)
+	before := propertyFields(had)
+	after := propertyFields(has)
 	for _, i := range g.schema.onRelationship(r.Type, had, has) {
 		m.moveEntry(i, uint64(id), before, existed, after, exists)
 	}
@@ -108,8 +110,11 @@ func (m *mutation) toggle(entity EntityKind, name uint32, id uint64, in bool) {
 	g.setBytes -= s.pages.bytes
 	if in {
 		s.add(id, g.token)
-	} else if s.remove(id, g.token); s.count == 0 {
-		m.suspects.add(entity.names(), name)
+	} else {
+		s.remove(id, g.token)
+		if s.count == 0 {
+			m.suspects.add(entity.names(), name)
+		}
 	}
 	g.setBytes += s.pages.bytes
 }

@@ -50,7 +50,8 @@ func (o *Output) unchangedValueBytes(entity EntityKind, id uint64, properties []
 	if len(properties) <= maxUnsplitBytes {
 		return 0
 	}
-	had, has := o.formerValues(nil, entity, id), o.made.largeValues(nil, entity, id, properties)
+	had := o.formerValues(nil, entity, id)
+	has := o.made.largeValues(nil, entity, id, properties)
 	all := len(had) > 0 && o.keepsLargeValues(entity, id, had, has)
 	for _, v := range has {
 		if all || slices.ContainsFunc(had, func(old largeValue) bool { return old.key == v.key && bytes.Equal(old.value, v.value) }) {

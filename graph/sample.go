@@ -82,10 +82,12 @@ func (s *idSet) sample(visit func(id uint64)) (n uint64) {
 	}
 	parts := min(s.count, sampleSize)
 	rank := func(part uint64) uint64 { // at a scattered place, since data is often periodic
-		from, to := part*s.count/parts, (part+1)*s.count/parts
+		from := part * s.count / parts
+		to := (part + 1) * s.count / parts
 		return from + (part+1)*0x9e3779b97f4a7c15>>20%(to-from)
 	}
-	wanted, before := rank(0), uint64(0)
+	wanted := rank(0)
+	before := uint64(0)
 	for p, after := pageFrom(&s.pages, 0); p != nil; p, after = pageFrom(&s.pages, after) {
 		for i, word := range p.words {
 			inWord := uint64(bits.OnesCount64(word))
@@ -95,7 +97,8 @@ func (s *idSet) sample(visit func(id uint64)) (n uint64) {
 					rest &= rest - 1
 				}
 				visit(p.id(uint64(i)<<6 + uint64(bits.TrailingZeros64(rest))))
-				if n++; n == parts {
+				n++
+				if n == parts {
 					return n
 				}
 				wanted = rank(n)
@@ -139,11 +142,13 @@ func (g Estimates) LabelledEnds(t Type, d Direction, l Label) float64 {
 func (g Estimates) EndNodes(t Type, d Direction) uint64 {
 	count := setCount(&g.typeSets, uint64(t))
 	return uint64(g.sampled(sampleKey{kind: sampleEndLabel, direction: d, of: xxhash.Sum64String(g.TypeName(t))}, count, g.meta.Nodes, func() float64 {
-		seen, fewest := map[Label]uint64{}, g.meta.Nodes
+		seen := map[Label]uint64{}
+		fewest := g.meta.Nodes
 		g.meanOverEnds(t, d, func(id NodeID) float64 {
 			s := scanLabels(g.nodeRecord(id))
 			for l, ok := s.next(); ok; l, ok = s.next() {
-				if seen[l]++; 10*seen[l] >= 9*min(count, sampleSize) {
+				seen[l]++
+				if 10*seen[l] >= 9*min(count, sampleSize) {
 					fewest = min(fewest, setCount(&g.labelSets, uint64(l)))
 				}
 			}
@@ -164,16 +169,20 @@ func (g Estimates) EndDegree(t Type, d Direction) float64 {
 // EqualShare returns about what share of the nodes with a label have the same value of a property as a random one of
 // those that have it.
 func (g Estimates) EqualShare(l Label, k PropertyKey) float64 {
-	count, uses := setCount(&g.labelSets, uint64(l)), uint64(0)
+	count := setCount(&g.labelSets, uint64(l))
+	uses := uint64(0)
 	if at := itemAt(&g.keyUses, uint64(k)); at != nil {
 		uses = *at
 	}
 	return g.sampled(sampleKey{kind: sampleValues, of: xxhash.Sum64String(g.LabelName(l)), with: xxhash.Sum64String(g.PropertyKeyName(k))}, count, uses, func() float64 {
-		seen, present, pairs := map[uint64]uint64{}, uint64(0), uint64(0)
+		seen := map[uint64]uint64{}
+		present := uint64(0)
+		pairs := uint64(0)
 		n := itemAt(&g.labelSets, uint64(l)).sample(func(id uint64) {
 			if v := decodeFound(g.findProperty(NodeEntity, uint64(id), k)); !v.IsNull() {
 				hash := value.Hash(v, 0)
-				pairs, present = pairs+seen[hash], present+1
+				pairs += seen[hash]
+				present++
 				seen[hash]++
 			}
 		})

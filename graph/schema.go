@@ -72,7 +72,8 @@ type IndexDefinition struct {
 
 // clone returns a copy that shares nothing that can be changed.
 func (d IndexDefinition) clone() IndexDefinition {
-	d.LabelsOrTypes, d.Properties = slices.Clone(d.LabelsOrTypes), slices.Clone(d.Properties)
+	d.LabelsOrTypes = slices.Clone(d.LabelsOrTypes)
+	d.Properties = slices.Clone(d.Properties)
 	return d
 }
 

@@ -34,7 +34,8 @@ func (s *schema) defined() *catalog {
 func (s *schema) ownCatalog(token uint64) *catalog {
 	if c := s.defined(); s.catalog == nil || c.token != token {
 		s.catalog = new(*c)
-		s.catalog.token, s.catalog.unbuilt = token, slices.Clone(c.unbuilt)
+		s.catalog.token = token
+		s.catalog.unbuilt = slices.Clone(c.unbuilt)
 	}
 	return s.catalog
 }
@@ -190,9 +191,11 @@ func differentIDs(a, b *schema, count func(*schema) int, id func(*schema, int) u
 	for i, j := count(a)-1, count(b)-1; i != j || i >= 0 && id(a, i) != id(b, j); {
 		switch {
 		case j < 0 || i >= 0 && id(a, i) > id(b, j):
-			ids, i = append(ids, id(a, i)), i-1
+			ids = append(ids, id(a, i))
+			i--
 		case i < 0 || id(b, j) > id(a, i):
-			ids, j = append(ids, id(b, j)), j-1
+			ids = append(ids, id(b, j))
+			j--
 		default:
 			i, j = i-1, j-1
 		}

@@ -67,7 +67,8 @@ func (s *schema) own(token uint64) {
 	if s.token == token {
 		return
 	}
-	s.token, s.head = token, slices.Clone(s.head)
+	s.token = token
+	s.head = slices.Clone(s.head)
 	if s.tail != nil {
 		s.tail = new(*s.tail)
 		s.closeTail()
@@ -77,7 +78,8 @@ func (s *schema) own(token uint64) {
 // closeTail adds up the memory of the indexes that will not change in place any more.
 func (s *schema) closeTail() {
 	if t := s.tail; t != nil {
-		t.closedBytes, t.open = t.builtBytes(), nil
+		t.closedBytes = t.builtBytes()
+		t.open = nil
 	}
 }
 
@@ -97,7 +99,8 @@ func (s *schema) ownIndex(i int, token uint64) *Index {
 		return x
 	}
 	owned := new(*x)
-	if owned.token = token; x.nextDue != nil {
+	owned.token = token
+	if x.nextDue != nil {
 		owned.nextDue = new(atomic.Int64)
 	}
 	if x.searched != nil {
@@ -105,7 +108,8 @@ func (s *schema) ownIndex(i int, token uint64) *Index {
 	}
 	if t := s.tail; i >= headIndexes {
 		*ownItem(&t.indexes, uint64(i), token) = owned
-		t.closedBytes, t.open = t.closedBytes-x.builtBytes(), append(t.open, i)
+		t.closedBytes = t.closedBytes - x.builtBytes()
+		t.open = append(t.open, i)
 	} else {
 		s.head[i] = owned
 	}
@@ -124,7 +128,8 @@ func (s *schema) push(x *Index) {
 	}
 	t := s.tail
 	*ownItem(&t.indexes, uint64(i), s.token) = x
-	if t.count++; x.token == s.token {
+	t.count++
+	if x.token == s.token {
 		t.open = append(t.open, i)
 	} else {
 		t.closedBytes += x.builtBytes()
@@ -134,9 +139,11 @@ func (s *schema) push(x *Index) {
 // addIndex adds an index with a higher id than all others.
 func (s *schema) addIndex(x *Index, token uint64) {
 	s.own(token)
-	c, i := s.ownCatalog(token), s.len()
+	c := s.ownCatalog(token)
+	i := s.len()
 	c.listIndex(i, x)
-	if s.push(x); !x.whole() {
+	s.push(x)
+	if !x.whole() {
 		c.unbuilt = append(c.unbuilt, i)
 	}
 }
@@ -157,15 +164,21 @@ func (s *schema) removeIndex(i int, token uint64) {
 
 // complete gives index i the content of one that was built separately.
 func (s *schema) complete(i int, built *Index, token uint64) {
-	x, c := s.ownIndex(i, token), s.ownCatalog(token)
-	x.entries, x.distinct, x.searched, x.progress = built.entries, built.distinct, built.searched, nil
+	x := s.ownIndex(i, token)
+	c := s.ownCatalog(token)
+	x.entries = built.entries
+	x.distinct = built.distinct
+	x.searched = built.searched
+	x.progress = nil
 	c.unbuilt = slices.DeleteFunc(c.unbuilt, func(at int) bool { return at == i })
 }
 
 // empty reverses complete for a search index.
 func (s *schema) empty(i int, p *progress, token uint64) {
-	x, c := s.ownIndex(i, token), s.ownCatalog(token)
-	x.searched, x.progress = newSearched(&x.definition), p
+	x := s.ownIndex(i, token)
+	c := s.ownCatalog(token)
+	x.searched = newSearched(&x.definition)
+	x.progress = p
 	if !slices.Contains(c.unbuilt, i) {
 		c.unbuilt = append(c.unbuilt, i)
 		slices.Sort(c.unbuilt)

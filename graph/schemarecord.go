@@ -54,16 +54,23 @@ func appendSchemaRecord(dst []byte, what byte, kind ConstraintKind, name string,
 // decodeSchemaRecord decodes untrusted bytes. Exactly one of the results is set.
 func decodeSchemaRecord(id uint64, record []byte) (*IndexDefinition, *ConstraintDefinition, error) {
 	r := frameReader{rest: record}
-	format, shape, what, kind := r.byte(), r.byte(), r.byte(), r.byte()
+	format := r.byte()
+	shape := r.byte()
+	what := r.byte()
+	kind := r.byte()
 	if what == schemaSearch {
 		d, err := decodeSearchRecord(id, record)
 		return d, nil, err
 	}
-	name, entity, over := r.text(), r.byte(), r.text()
-	properties, partner := r.texts(), r.text()
+	name := r.text()
+	entity := r.byte()
+	over := r.text()
+	properties := r.texts()
+	partner := r.text()
 	var allowed PropertyType
 	if ConstraintKind(kind) == Typed {
-		allowed, partner = ParsePropertyType(partner), ""
+		allowed = ParsePropertyType(partner)
+		partner = ""
 	}
 	if r.bad || len(r.rest) > 0 || format != recordFormat || shape != 0x97 || what > schemaConstraint ||
 		kind > byte(Typed) || !allowed.fits(ConstraintKind(kind)) || entity > byte(RelationshipEntity) || len(properties) == 0 {
@@ -78,7 +85,10 @@ func decodeSchemaRecord(id uint64, record []byte) (*IndexDefinition, *Constraint
 // decodeSearchRecord decodes the record of an index with settings.
 func decodeSearchRecord(id uint64, record []byte) (*IndexDefinition, error) {
 	r := frameReader{rest: record}
-	format, shape, _, kind := r.byte(), r.byte(), r.byte(), r.byte()
+	format := r.byte()
+	shape := r.byte()
+	_ = r.byte()
+	kind := r.byte()
 	d := &IndexDefinition{ID: id, Kind: IndexKind(kind), Name: r.text(), Entity: EntityKind(r.byte()), LabelsOrTypes: r.texts(), Properties: r.texts()}
 	settings, rest, err := value.Decode(r.rest)
 	if r.bad || err != nil || len(rest) > 0 || format != recordFormat || shape != 0x97 || settings.Kind() != value.KindMap ||

@@ -35,7 +35,8 @@ func (u *nameUses) remove(position int, token uint64) {
 		for key, list, ok := btree.Next(&all); ok; key, list, ok = btree.Next(&all) {
 			btree.Set(&copies, key, appendOnly[int]{items: slices.Clone(list.items)}, token)
 		}
-		u.lists, u.copiedBy = copies, token
+		u.lists = copies
+		u.copiedBy = token
 	}
 	shortened := map[uint32][]int{}
 	all := btree.From(&u.lists, 0)
@@ -75,14 +76,16 @@ func (u *nameUses) addLabels(list []int, record []byte) []int {
 	if len(record) == 0 || btree.Len(&u.lists) == 0 {
 		return list
 	}
-	labels, shared := scanLabels(record), true
+	labels := scanLabels(record)
+	shared := true
 	for l, ok := labels.next(); ok; l, ok = labels.next() {
 		switch more := u.of(nameID{labelNames, uint32(l)}); {
 		case len(list) == 0:
 			list = more
 		case len(more) == 0 || &more[0] == &list[0]:
 		case shared:
-			list, shared = slices.Concat(list, more), false
+			list = slices.Concat(list, more)
+			shared = false
 		default:
 			list = append(list, more...)
 		}
@@ -99,7 +102,8 @@ func (u *nameUses) withKeys(list []int, had, has []byte) (found []int) {
 	for _, properties := range [...][]byte{had, has} {
 		scan := scanProperties(properties)
 		for p, ok := scan.next(); ok; p, ok = scan.next() {
-			short, long := u.of(nameID{keyNames, uint32(p.key)}), list
+			short := u.of(nameID{keyNames, uint32(p.key)})
+			long := list
 			if len(short) > len(long) {
 				short, long = long, short
 			}

@@ -118,7 +118,8 @@ func (m schemaChange) newIndex(d IndexDefinition) (*Index, error) {
 // indexOver returns an empty index with the interned ids of its names, and whether all are known. Those that are not have
 // unknownName, which no entity has.
 func (g Schema) indexOver(d IndexDefinition) (*Index, bool) {
-	x, known := &Index{token: g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d), nextDue: newNextDue(&d)}, true
+	x := &Index{token: g.token, definition: d, constraint: d.OwningConstraint, searched: newSearched(&d), nextDue: newNextDue(&d)}
+	known := true
 	for _, name := range d.LabelsOrTypes {
 		id, found := g.names[d.Entity.names()].id(name)
 		if !found {
@@ -158,7 +159,8 @@ func (m schemaChange) countSchema(id uint64, record []byte, added bool) {
 	if m.log != nil {
 		m.log.schema = append(m.log.schema, id)
 	}
-	size, digest := uint64(schemaKeyBytes+len(record)), m.digests.schema(id, record)
+	size := uint64(schemaKeyBytes + len(record))
+	digest := m.digests.schema(id, record)
 	if added {
 		meta.Bytes += size
 		meta.Digest = meta.Digest.add(digest)

@@ -66,8 +66,10 @@ func (m *mutation) moveSearched(x *Index, own func() *Index, token, id uint64, h
 		return nil
 	}
 	owned := own()
-	added, removed := owned.searchedBytes(has), owned.searchedBytes(had)
-	if owned.bytes += added - removed; x.definition.Kind == FulltextIndex {
+	added := owned.searchedBytes(has)
+	removed := owned.searchedBytes(had)
+	owned.bytes += added - removed
+	if x.definition.Kind == FulltextIndex {
 		m.replay.done += analysisFactor * (added + removed)
 	}
 	return owned.searched.move(searchedIn{m.g, x, &m.search.pacer}, id, had, has, token)

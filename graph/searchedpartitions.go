@@ -44,7 +44,8 @@ func (p *partitions) move(in searchedIn, id uint64, had, has fields, token uint6
 		btree.Set(&p.parts, name, part, token)
 		return nil
 	}
-	from, to := decodeProperty(had.find(key)), decodeProperty(has.find(key))
+	from := decodeProperty(had.find(key))
+	to := decodeProperty(has.find(key))
 	if value.Equivalent(from, to) {
 		return within(to, had, has)
 	}

@@ -47,7 +47,8 @@ func TermOf(v value.Value) string {
 	if v.Kind() != value.KindString {
 		return ""
 	}
-	text, layout := strings.ToUpper(strings.ToLower(v.Str())), time.RFC3339Nano
+	text := strings.ToUpper(strings.ToLower(v.Str()))
+	layout := time.RFC3339Nano
 	if len(text) > maxTermBytes || strings.Contains(text, "\x00") {
 		sum := sha256.Sum256([]byte(text))
 		return "#" + hex.EncodeToString(sum[:12])
@@ -94,7 +95,8 @@ func (t *terms) clone() searched { return new(*t) }
 
 // move implements searched.
 func (t *terms) move(in searchedIn, id uint64, had, has fields, token uint64) error {
-	before, after := t.keysOf(in, id, had), t.keysOf(in, id, has)
+	before := t.keysOf(in, id, had)
+	after := t.keysOf(in, id, has)
 	for _, key := range before {
 		if _, stays := slices.BinarySearch(after, key); !stays {
 			btree.Remove(&t.keys, key, token)
@@ -134,12 +136,15 @@ func (s Search) Terms(property string, low, high Term, descending bool) (iter.Se
 		return nil, s.unsupported("the terms of `" + property + "`")
 	}
 	field := slices.Index(t.fields, property)
-	from, to, start := low.key(field), high.key(field), len(binary.AppendUvarint(nil, uint64(field)))
+	from := low.key(field)
+	to := high.key(field)
+	start := len(binary.AppendUvarint(nil, uint64(field)))
 	return func(yield func(Term) bool) {
 		walk := btree.From(&t.keys, from)
 		next := btree.Next[string, struct{}]
 		if descending {
-			walk, next = btree.Below(&t.keys, to), btree.Previous[string, struct{}]
+			walk = btree.Below(&t.keys, to)
+			next = btree.Previous[string, struct{}]
 		}
 		for key, _, ok := next(&walk); ok && from <= key && key < to; key, _, ok = next(&walk) {
 			if !yield(Term{key[start : len(key)-entryIDBytes-1], entryID(key)}) {

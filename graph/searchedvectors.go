@@ -37,7 +37,8 @@ func (v *vectors) move(in searchedIn, id uint64, had, has fields, token uint64) 
 	floats := floatBuffers.Get().(*[]float32)
 	defer floatBuffers.Put(floats)
 	if i, found := v.find(encodedDimensions(had.find(in.x.keys[0]))); found { // a part ignores an entity that it lacks
-		if v.parts[i].remove(id, token); v.parts[i].len() == 0 {
+		v.parts[i].remove(id, token)
+		if v.parts[i].len() == 0 {
 			v.parts = slices.Delete(v.parts, i, i+1)
 		}
 	}

@@ -146,12 +146,14 @@ func (d *IndexDefinition) settle() error {
 			v = s.standard
 		} else {
 			var allowed string
-			if v, allowed = s.check(v); allowed != "" {
+			v, allowed = s.check(v)
+			if allowed != "" {
 				return &SettingError{Name: s.name, Allowed: allowed}
 			}
 		}
 		if !v.IsNull() {
-			keys, values = append(keys, s.name), append(values, v)
+			keys = append(keys, s.name)
+			values = append(values, v)
 		}
 	}
 	for i := range d.Settings.Len() {
@@ -200,14 +202,16 @@ func (d *IndexDefinition) loadSettings(stored *value.Map) {
 		return
 	}
 	if name, v := stored.At(last); name == settingVersion && v.Kind() == value.KindInt && v.Int() > 0 {
-		d.Settings, d.analyzerVersion = value.NewMap(firstSettings(stored, last)), v.Int()
+		d.Settings = value.NewMap(firstSettings(stored, last))
+		d.analyzerVersion = v.Int()
 	}
 }
 
 func firstSettings(settings *value.Map, count int) (keys []string, values []value.Value) {
 	for i := range count {
 		name, v := settings.At(i)
-		keys, values = append(keys, name), append(values, v)
+		keys = append(keys, name)
+		values = append(values, v)
 	}
 	return keys, values
 }

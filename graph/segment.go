@@ -37,7 +37,9 @@ func (s *Segments) Next() bool {
 		if page == nil {
 			return false
 		}
-		s.page, s.after, s.rows = page, after, page.members()
+		s.page = page
+		s.after = after
+		s.rows = page.members()
 	}
 	return s.rows > 0
 }

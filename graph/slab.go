@@ -17,7 +17,8 @@ const (
 
 // tidy moves the large records into a new slab if the memory wasted is more than their length divided by share.
 func (p *packed) tidy(share int) {
-	used, held := 0, int(p.slabBytes)
+	used := 0
+	held := int(p.slabBytes)
 	for _, l := range p.large {
 		if len(l.data) <= maxSlabbed {
 			used, held = used+len(l.data), held+l.ownBytes()
@@ -30,7 +31,8 @@ func (p *packed) tidy(share int) {
 	for i, l := range p.large {
 		if len(l.data) <= maxSlabbed {
 			slab = append(slab, l.data...)
-			p.large[i].inSlab, p.large[i].data = true, slices.Clip(slab[len(slab)-len(l.data):])
+			p.large[i].inSlab = true
+			p.large[i].data = slices.Clip(slab[len(slab)-len(l.data):])
 		}
 	}
 	p.slabBytes = uint32(cap(slab))

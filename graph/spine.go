@@ -83,7 +83,8 @@ func findPage(r *radix, block uint64) unsafe.Pointer {
 		if shift == 0 || b.inner>>i&1 == 0 {
 			return b.entries[i]
 		}
-		b, shift = (*branch)(b.entries[i]), (shift-fanBits)&63
+		b = (*branch)(b.entries[i])
+		shift = (shift - fanBits) & 63
 	}
 	return nil
 }
@@ -160,7 +161,8 @@ func extendPath(r *radix, first, last, token uint64) position {
 	at := ownPath(r, last, token)
 	for at.shift > 0 && at.entry(first) == at.entry(last) {
 		i := at.entry(last)
-		at.entries[i], at.inner = unsafe.Pointer(&branch{token: token, edition: at.edition}), at.inner|1<<i
+		at.entries[i] = unsafe.Pointer(&branch{token: token, edition: at.edition})
+		at.inner |= 1 << i
 		r.bytes += inmemory.HeapSizeFor[branch]()
 		at = at.below(i)
 		at.dirty = 1 << at.entry(last)

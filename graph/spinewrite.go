@@ -105,14 +105,16 @@ func putPage[P any, Page idPage[P]](s *spine[P], at position, p Page) {
 	for i := at.entry(first); i <= at.entry(last); i++ {
 		at.entries[i] = unsafe.Pointer(p)
 	}
-	s.bytes, s.pages = s.bytes+pageBytes(p), s.pages+1
+	s.bytes = s.bytes + pageBytes(p)
+	s.pages++
 }
 
 // takePage removes and returns the page in an entry.
 func takePage[P any, Page idPage[P]](s *spine[P], at position, i uint64) Page {
 	p := Page((*P)(at.entries[i]))
 	at.replace(i, nil)
-	s.bytes, s.pages = s.bytes-pageBytes(p), s.pages-1
+	s.bytes = s.bytes - pageBytes(p)
+	s.pages--
 	return p
 }
 

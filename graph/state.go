@@ -63,7 +63,8 @@ func (s State) contents() stateRecords {
 
 // With returns the state with a record set, or for "" without it.
 func (s State) With(name, text string) State {
-	next, hashes := s.contents(), newDigester()
+	next := s.contents()
+	hashes := newDigester()
 	next.token++
 	if old := s.Get(name); old != "" {
 		next.bytes, next.digest = next.bytes-uint64(len(name)+len(old)), next.digest.subtract(hashes.state(name, old))

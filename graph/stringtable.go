@@ -56,7 +56,8 @@ func (t *stringTable) truncate(n int) {
 		t.size -= len(s) + stringOverhead
 	}
 	clear(t.strings[n:])
-	t.strings, t.detached = t.strings[:n], min(t.detached, n)
+	t.strings = t.strings[:n]
+	t.detached = min(t.detached, n)
 	for kind := range t.ids {
 		t.ids[kind] = t.ids[kind][:0]
 	}

@@ -44,7 +44,8 @@ func ownItem[T any](t *table[T], i, token uint64) *T {
 	default:
 		return &p.items[i&tableMask]
 	}
-	p.token, *entry = token, unsafe.Pointer(p)
+	p.token = token
+	*entry = unsafe.Pointer(p)
 	return &p.items[i&tableMask]
 }
 
@@ -71,7 +72,8 @@ func compactItems[T comparable](t *table[T], b *branch, visit func(*T)) (emptied
 			}
 			t.pages.bytes -= inmemory.HeapSizeFor[tablePage[T]]()
 		}
-		b.entries[i], b.inner = nil, b.inner&^(1<<i)
+		b.entries[i] = nil
+		b.inner = b.inner &^ (1 << i)
 		emptied = b.entries == [fan]unsafe.Pointer{}
 	}
 	return emptied

@@ -18,7 +18,8 @@ func (g *Graph) BytesBeyond(other *Graph) (bytes uint64) {
 		return true
 	})
 	eachPageBeyond(&g.relationships, &other.relationships, func(p *relationshipPage) bool {
-		if own, bytes = own+1, bytes+pageBytes(p); p.properties != nil {
+		own, bytes = own+1, bytes+pageBytes(p)
+		if p.properties != nil {
 			bytes -= p.properties.sharedBytes(func(slot uint64) []byte { return other.relationshipProperties(RelationshipID(p.id(slot))) })
 		}
 		return true

@@ -34,7 +34,8 @@ func (p *vectorPart) set(id uint64, floats []float32, fetch vector.Fetch, token 
 	}
 	var other []float32
 	for _, one := range p.few {
-		if other = fetch(one, other[:0]); other != nil {
+		other = fetch(one, other[:0])
+		if other != nil {
 			p.index.Set(one, other, token)
 		}
 	}

@@ -151,7 +151,10 @@ func (f *filter) showsProperty(key PropertyKey) bool {
 }
 
 func (f *filter) begin() {
-	f.granted, f.hidden, f.grantsAll, f.deniesAll = false, false, false, false
+	f.granted = false
+	f.hidden = false
+	f.grantsAll = false
+	f.deniesAll = false
 	clear(f.grantedKeys)
 	clear(f.deniedKeys)
 }

@@ -71,7 +71,8 @@ func (s *viewSync) step(recordBytes int) error {
 		return err
 	}
 	s.unpacedBytes += minStepBytes + recordBytes + s.filter.comparedBytes + s.m.cost.visited*minStepBytes + int(s.m.cost.changed)
-	s.m.cost.visited, s.m.cost.changed = 0, 0
+	s.m.cost.visited = 0
+	s.m.cost.changed = 0
 	s.filter.comparedBytes = 0
 	s.m.watch.unhashedNames += 1 + recordBytes // a name takes at least a byte
 	hashingIsDue := s.m.watch.settlingIsDue(s.m.g)
@@ -118,7 +119,8 @@ func (s *viewSync) strip(properties []byte) error {
 
 // node makes a node of the view equal to its stripped source.
 func (s *viewSync) node(id NodeID) error {
-	source, old := s.source.nodeRecord(id), s.m.g.nodeRecord(id)
+	source := s.source.nodeRecord(id)
+	old := s.m.g.nodeRecord(id)
 	var err error
 	switch {
 	case s.filter.showsNode(source):
@@ -161,7 +163,8 @@ func (s *viewSync) showNode(id NodeID, source, old []byte) error {
 
 // replaceNode gives an existing node s.record. One write may only add or only remove labels, so other labels take two.
 func (s *viewSync) replaceNode(id NodeID, old []byte) error {
-	had, has := nodeProperties(old), nodeProperties(s.record)
+	had := nodeProperties(old)
+	has := nodeProperties(s.record)
 	if !bytes.Equal(old[:len(old)-len(had)], s.record[:len(s.record)-len(has)]) {
 		if _, err := s.m.changeLabels(id, func(labels []Label) []Label { return labels[:0] }); err != nil {
 			return err

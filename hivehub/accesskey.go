@@ -134,7 +134,8 @@ func (c *Client) GenerateKey(ctx context.Context, order KeyOrder) (AccessKey, te
 		KeyID   string `json:"access_key_id"`
 	}
 	err = decodeJSON(data, &made)
-	made.ID, made.Active = made.KeyID, &made.Success
+	made.ID = made.KeyID
+	made.Active = &made.Success
 	key, complete := made.key()
 	if err != nil || !complete || !key.Active || made.Text == "" {
 		return AccessKey{}, tenancy.Secret{}, invalidResponse(callGenerateKey, "the response is not that of a new key for nexus")

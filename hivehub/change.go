@@ -88,7 +88,8 @@ func (u UserRow) Supersedes(known UserRow) bool {
 // keepPeriod returns the row with the later of the two periods: periods only move forward.
 func (u UserRow) keepPeriod(known UserRow) UserRow {
 	if u.Period < known.Period {
-		u.Period, u.ResetsAtMs = known.Period, known.ResetsAtMs
+		u.Period = known.Period
+		u.ResetsAtMs = known.ResetsAtMs
 	}
 	return u
 }

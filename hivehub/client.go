@@ -127,7 +127,8 @@ func parseBase(text string) (*url.URL, error) {
 	case base.RawQuery != "" || base.Fragment != "":
 		return nil, fmt.Errorf("%w: the hub's URL must not contain a query or a fragment", ErrConfiguration)
 	}
-	base.Path, base.RawPath = strings.TrimRight(base.Path, "/"), ""
+	base.Path = strings.TrimRight(base.Path, "/")
+	base.RawPath = ""
 	return base, nil
 }
 

@@ -129,7 +129,10 @@ func (r *Reconciler) rowOf(q *Quota, lookUp func(string) (UserRow, bool)) (row U
 	r.userFaults.Set(q.UserID, ErrNoLimits)
 	r.logRefused([]RowError{{ID: clip(q.UserID), Err: ErrNoLimits}})
 	known, usable := lookUp(q.UserID)
-	row.Plan, row.Explicit, row.Limits, row.Status = known.Plan, known.Explicit, known.Limits, cmp.Or(q.Status, known.Status)
+	row.Plan = known.Plan
+	row.Explicit = known.Explicit
+	row.Limits = known.Limits
+	row.Status = cmp.Or(q.Status, known.Status)
 	return row, usable
 }
 
@@ -138,7 +141,8 @@ func (r *Reconciler) LimitFaults() LimitFaults { return r.userFaults.Summary() }
 
 // moveOf returns the move of a cursor, nil if it stays. complete says that no row of the page has to be read again.
 func (r *Reconciler) moveOf(from, to Cursor, complete bool) *CursorMove {
-	if r.undecided = r.undecided || !complete; from == to || r.undecided {
+	r.undecided = r.undecided || !complete
+	if from == to || r.undecided {
 		return nil
 	}
 	return &CursorMove{From: from, To: to}
@@ -220,7 +224,8 @@ type keyChanges struct {
 
 // hostsOfKeys looks up the users of keys.
 func (r *Reconciler) hostsOfKeys(ctx context.Context, keys []Key) map[string]Host {
-	users, hosts := make([]UserRow, len(keys)), map[string]Host{}
+	users := make([]UserRow, len(keys))
+	hosts := map[string]Host{}
 	for i := range keys {
 		users[i].UserID = keys[i].UserID
 	}

@@ -135,7 +135,8 @@ func (r *Reconciler) Run(ctx context.Context) error {
 	work.Wait()
 
 	r.mu.Lock()
-	r.running, r.faults = nil, ReportFaults{}
+	r.running = nil
+	r.faults = ReportFaults{}
 	left := r.next
 	r.next = nil
 	r.mu.Unlock()

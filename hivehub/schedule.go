@@ -26,7 +26,8 @@ func (s *Schedule) Set(i Intervals) error {
 	if i.Poll < 0 || i.UsageEvery < 0 {
 		return fmt.Errorf("%w: an interval must not be negative", ErrConfiguration)
 	}
-	i.Poll, i.UsageEvery = cmp.Or(i.Poll, DefaultPoll), cmp.Or(i.UsageEvery, DefaultUsageEvery)
+	i.Poll = cmp.Or(i.Poll, DefaultPoll)
+	i.UsageEvery = cmp.Or(i.UsageEvery, DefaultUsageEvery)
 	i.Windows = Windows{Fresh: cmp.Or(i.Windows.Fresh, DefaultFresh), Stale: cmp.Or(i.Windows.Stale, DefaultStale)}
 	if err := i.Windows.Check(); err != nil {
 		return err

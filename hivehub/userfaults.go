@@ -45,7 +45,8 @@ func (f *UserFaults) Users(limit int) (ids []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for id := range f.causes {
-		if ids = append(ids, id); len(ids) == limit {
+		ids = append(ids, id)
+		if len(ids) == limit {
 			break
 		}
 	}
@@ -66,7 +67,8 @@ func (f *UserFaults) Summary() LimitFaults {
 	summary := LimitFaults{Users: len(f.causes)}
 	for id, cause := range f.causes {
 		if summary.UserID == "" || id < summary.UserID {
-			summary.UserID, summary.Cause = id, cause
+			summary.UserID = id
+			summary.Cause = cause
 		}
 	}
 	return summary

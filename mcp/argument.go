@@ -84,7 +84,8 @@ func (k kind) schema() map[string]any {
 	case k.name == "array":
 		s["items"], s["maxItems"] = k.items.schema(), k.max
 	case k.fields != nil:
-		properties, required := map[string]any{}, []string{}
+		properties := map[string]any{}
+		required := []string{}
 		for _, f := range k.fields {
 			p := f.kind.schema()
 			if f.description != "" {
@@ -95,7 +96,9 @@ func (k kind) schema() map[string]any {
 				required = append(required, f.name)
 			}
 		}
-		s["properties"], s["required"], s["additionalProperties"] = properties, required, k.additional
+		s["properties"] = properties
+		s["required"] = required
+		s["additionalProperties"] = k.additional
 	}
 	return s
 }
@@ -210,7 +213,8 @@ func readArguments(raw json.RawMessage, fields []field, grow func(int64) error) 
 	}
 	copied := 0
 	step := func() error {
-		if copied++; copied%value.LookEvery != 0 {
+		copied++
+		if copied%value.LookEvery != 0 {
 			return nil
 		}
 		return grow(value.LookEvery * 2 * decodedBytes) // with the names of members

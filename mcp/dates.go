@@ -19,7 +19,8 @@ func parseTemporal(kind value.Kind, text string) (value.Value, error) {
 
 // withDates replaces these objects anywhere in a value. It calls step for each value that it copies, and stops at its error.
 func withDates(v value.Value, step func() error) (_ value.Value, err error) {
-	switch err = step(); {
+	err = step()
+	switch {
 	case err != nil:
 		return v, err
 	case v.Kind() == value.KindList && v.Depth() > 1:

@@ -60,9 +60,12 @@ func getSchema(w *work, a arguments) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, limit := schemaOf(d), a.limit(maxRows)
+	s := schemaOf(d)
+	limit := a.limit(maxRows)
 	s.Truncated = s.Truncated || max(len(s.Labels), len(s.RelationshipTypes), len(s.Patterns), len(s.Indexes), len(s.Constraints)) > limit
-	s.Labels, s.RelationshipTypes, s.Patterns = upTo(s.Labels, limit), upTo(s.RelationshipTypes, limit), upTo(s.Patterns, limit)
+	s.Labels = upTo(s.Labels, limit)
+	s.RelationshipTypes = upTo(s.RelationshipTypes, limit)
+	s.Patterns = upTo(s.Patterns, limit)
 	s.Indexes, s.Constraints = upTo(s.Indexes, limit), upTo(s.Constraints, limit)
 	return shrinkToFit(s)
 }
@@ -113,7 +116,9 @@ func shrinkToFit(s schemaRow) (*result, error) {
 			return encoded, err
 		}
 		s.Truncated = true
-		s.Labels, s.RelationshipTypes, s.Patterns = half(s.Labels), half(s.RelationshipTypes), half(s.Patterns)
+		s.Labels = half(s.Labels)
+		s.RelationshipTypes = half(s.RelationshipTypes)
+		s.Patterns = half(s.Patterns)
 		s.Indexes, s.Constraints = half(s.Indexes), half(s.Constraints)
 	}
 }
@@ -130,7 +135,8 @@ func getStats(w *work, a arguments) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	labels, types := upTo(countRows(s.Labels), a.limit(maxRows)), upTo(countRows(s.RelationshipTypes), a.limit(maxRows))
+	labels := upTo(countRows(s.Labels), a.limit(maxRows))
+	types := upTo(countRows(s.RelationshipTypes), a.limit(maxRows))
 	return resultOf(struct {
 		NodeCount         uint64     `json:"node_count"`
 		RelationshipCount uint64     `json:"relationship_count"`

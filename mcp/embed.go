@@ -26,7 +26,8 @@ func (w *work) embed(a arguments, each func(visit func(text string, embedding *v
 	var places []*value.Value
 	each(func(text string, place *value.Value) {
 		if place.IsNull() && strings.TrimSpace(text) != "" {
-			texts, places = append(texts, text), append(places, place)
+			texts = append(texts, text)
+			places = append(places, place)
 		}
 	})
 	if len(texts) > maxList {
@@ -56,9 +57,11 @@ func embedderRefusal(name string, err error) *apierror.Error {
 	case answered && status.Temporary():
 		refused.RetryAfterSeconds = int(math.Ceil(status.RetryAfter.Seconds()))
 	case answered && status.RejectsInput():
-		refused.Code, refused.Hint = apierror.BadRequest, "shorten the texts, or call without embedder; if all texts fail, the operator must check its model"
+		refused.Code = apierror.BadRequest
+		refused.Hint = "shorten the texts, or call without embedder; if all texts fail, the operator must check its model"
 	case !errors.Is(err, embedding.ErrUnreachable):
-		refused.Code, refused.Hint = apierror.Internal, "the operator must correct its settings; call without embedder meanwhile"
+		refused.Code = apierror.Internal
+		refused.Hint = "the operator must correct its settings; call without embedder meanwhile"
 	}
 	return refused
 }

@@ -32,7 +32,8 @@ func withoutEmbeddings(row []byte) (shorter []byte, omitted bool) {
 	if err != nil { // it is nested too deeply
 		return row, false
 	}
-	if parsed = omitEmbeddings(parsed, &omitted); !omitted {
+	parsed = omitEmbeddings(parsed, &omitted)
+	if !omitted {
 		return row, false
 	}
 	return value.AppendJSON(nil, parsed), true

@@ -66,7 +66,9 @@ func objectLength(text []byte, pace func() error) (int, error) {
 	if !bytes.HasPrefix(text, []byte("{")) {
 		return 0, nil
 	}
-	depth, inString, escaped := 0, false, false
+	depth := 0
+	inString := false
+	escaped := false
 	for i, c := range text {
 		if i%paceBytes == 0 {
 			if err := pace(); err != nil {
@@ -83,7 +85,8 @@ func objectLength(text []byte, pace func() error) (int, error) {
 		case c == '{':
 			depth++
 		case c == '}':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return i + 1, nil
 			}
 		}

@@ -98,7 +98,9 @@ func (s *errorWriter) finish(body []byte) {
 	}
 	s.Header().Del("Content-Type")
 	s.Header().Del("X-Content-Type-Options")
-	status, code, text := s.status, int64(jsonrpc.CodeInvalidRequest), strings.TrimSpace(s.text.String())
+	status := s.status
+	code := int64(jsonrpc.CodeInvalidRequest)
+	text := strings.TrimSpace(s.text.String())
 	message, err := value.FromJSONWith(body, s.load.Pace)
 	s.load.Yield()
 	id := member(message, "id")

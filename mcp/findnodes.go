@@ -27,8 +27,10 @@ func findNodes(w *work, a arguments) (*result, error) {
 		return nil, err
 	}
 	ranked := a.has("text") || a.has("vector")
-	labels, columns := labelPattern(a.texts("labels")), " RETURN n"
-	query, terms := "MATCH (n"+labels+")", []string(nil)
+	labels := labelPattern(a.texts("labels"))
+	columns := " RETURN n"
+	query := "MATCH (n" + labels + ")"
+	terms := []string(nil)
 	limit := a.integer("limit", defaultRows)
 	var values value.MapBuilder
 	values.Set("skip", value.Int(a.integer("skip", 0)))
@@ -49,7 +51,8 @@ func findNodes(w *work, a arguments) (*result, error) {
 		key, v := where.At(i)
 		operator := "="
 		if temporal, is := shownAs(v); is {
-			operator, v = "IN", value.List([]value.Value{v, temporal})
+			operator = "IN"
+			v = value.List([]value.Value{v, temporal})
 		}
 		terms = append(terms, fmt.Sprintf("n.%s %s $p%d", quote(key), operator, i))
 		values.Set(fmt.Sprintf("p%d", i), v)
@@ -91,7 +94,8 @@ func rankedResult(out *queryResult) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
-	nodes, scores := make([]json.RawMessage, len(cells)), make([]json.RawMessage, len(cells))
+	nodes := make([]json.RawMessage, len(cells))
+	scores := make([]json.RawMessage, len(cells))
 	for i, row := range cells {
 		nodes[i], scores[i] = row[0], row[1]
 	}

@@ -27,7 +27,8 @@ func (d *Handler) gate(next mcp.MethodHandler) mcp.MethodHandler {
 			if thrown := recover(); thrown != nil {
 				d.logger.Error("panic in a tool", "method", method, "panic", thrown, "stack", string(debug.Stack()))
 				c.Report.Refused = apierror.New(apierror.Internal, "%s", apierror.InternalDetail)
-				answer, err = nil, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: "internal error"}
+				answer = nil
+				err = &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: "internal error"}
 			}
 		}()
 		if err := d.refuseUnknown(c, request); err != nil {

@@ -284,7 +284,8 @@ func (d *Handler) readArguments(c caller, t *tool, raw json.RawMessage) (a argum
 	if stopped = c.holdFor(raw); stopped == nil {
 		a, err = readArguments(raw, t.fields, charge)
 	}
-	if c.Load.Yield(); stopped == nil && err == nil && len(raw) >= largeBody {
+	c.Load.Yield()
+	if stopped == nil && err == nil && len(raw) >= largeBody {
 		stopped = c.Load.Pace()
 	}
 	if stopped != nil {

@@ -45,11 +45,13 @@ func observationsOf(texts []string) []memory.Observation {
 
 // byEntity merges the items of a list that name the same entity.
 func byEntity(w *work, a arguments, items, texts string) (list []memory.Entity, _ error) {
-	r, places := reader{work: w}, map[string]int{}
+	r := reader{work: w}
+	places := map[string]int{}
 	for item := range r.objects(a, items) {
 		name := item.text("entityName")
 		if _, known := places[name]; !known {
-			places[name], list = len(list), append(list, memory.Entity{Name: name})
+			places[name] = len(list)
+			list = append(list, memory.Entity{Name: name})
 		}
 		e := &list[places[name]]
 		e.Observations = append(e.Observations, observationsOf(item.texts(texts))...)

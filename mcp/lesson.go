@@ -33,7 +33,8 @@ func (r *reader) reserve(items int) bool {
 		return false
 	}
 	err := r.work.Load.Grow(convertedBytes * int64(items))
-	if r.unpaced += items; err == nil && r.unpaced >= itemsPerPace {
+	r.unpaced += items
+	if err == nil && r.unpaced >= itemsPerPace {
 		r.unpaced, err = 0, r.work.Load.Pace()
 	}
 	if err != nil {
@@ -87,7 +88,8 @@ func (r *reader) ordered(s memory.Span) memory.Span {
 func (r *reader) validity(a arguments, p memory.Properties) memory.Span {
 	since, _ := memory.ParseSpan(memory.TextOf(p["since"]))
 	until, _ := memory.ParseSpan(memory.TextOf(p["until"]))
-	from, to := cmp.Or(r.span(a, "valid_from"), since), cmp.Or(r.span(a, "valid_to"), until)
+	from := cmp.Or(r.span(a, "valid_from"), since)
+	to := cmp.Or(r.span(a, "valid_to"), until)
 	if !to.From.After(from.From) { // from a day to the same day
 		return r.ordered(memory.Span{From: from.From, To: to.To})
 	}
@@ -98,7 +100,8 @@ func (r *reader) embedding(a arguments) value.Value {
 	var numbers []float32
 	for _, item := range a.list("embedding") {
 		x, isNumber := item.Number()
-		if numbers = append(numbers, float32(x)); !isNumber {
+		numbers = append(numbers, float32(x))
+		if !isNumber {
 			r.refuse("an embedding must be a list of numbers")
 		}
 	}
@@ -117,7 +120,8 @@ func (r *reader) exact(text string) string {
 
 // words returns a text without the space around it, and refuses one that has nothing else.
 func (r *reader) words(text string) string {
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		r.refuse("a name, type, observation or message is blank")
 	}
 	return text

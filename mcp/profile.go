@@ -79,7 +79,9 @@ func (t *tool) brief() *mcp.Tool {
 	fields := slices.DeleteFunc(slices.Clone(t.fields), func(f field) bool { return f.name == fieldBookmark.name || f.name == fieldTimeout.name })
 	schema := object(fields...).schema()
 	dropLengths(schema)
-	d.InputSchema, d.OutputSchema, d.Annotations.Title = schema, nil, ""
+	d.InputSchema = schema
+	d.OutputSchema = nil
+	d.Annotations.Title = ""
 	return d
 }
 

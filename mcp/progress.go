@@ -25,7 +25,8 @@ func (d *Handler) reportProgress(ctx context.Context, request *mcp.CallToolReque
 	ctx, cancel := context.WithCancel(ctx)
 	var reporting sync.WaitGroup
 	reporting.Go(func() {
-		started, next := time.Now(), time.NewTicker(d.progressEvery)
+		started := time.Now()
+		next := time.NewTicker(d.progressEvery)
 		defer next.Stop()
 		for {
 			select {

@@ -71,14 +71,16 @@ func (w *work) executeOnce(a arguments, key, text string, parameters *value.Map,
 	out := &queryResult{rowSink: rowSink{limit: limit, stopsEarly: w.reads, embeddings: a.flag(fieldEmbeddings.name)}, notes: w.notes}
 	w.Report.Rows = 0 // none yet
 	request := w.request(a)
-	request.Query, request.Parameters = text, parameters
+	request.Query = text
+	request.Parameters = parameters
 	request.IdempotencyKey = key
 	request.CancelID = w.cancelID(text)
 	summary, err := w.service.Cypher(w.context, request, &out.rowSink)
 	if err != nil {
 		return nil, err
 	}
-	if out.summary = summary; out.omitted {
+	out.summary = summary
+	if out.omitted {
 		out.notes = append(out.notes, embeddingsOmitted)
 	}
 	w.Report.Rows = int64(summary.Rows)

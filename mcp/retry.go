@@ -40,7 +40,8 @@ func (w *work) once(t *tool, a arguments, key string) (*result, error) {
 	}
 	done, err := t.run(w, a)
 	if err == nil {
-		if kept.Data = done.data; done.text != string(done.data) {
+		kept.Data = done.data
+		if done.text != string(done.data) {
 			kept.Text = done.text
 		}
 		encoded, _ := resultOf(kept) // Data is valid JSON

@@ -39,7 +39,8 @@ func (r *rowSink) Columns(names []string) error {
 		size += len(name) + len(`"",`)
 	}
 	if size > maxColumnBytes {
-		r.truncated, r.unnamed = true, true
+		r.truncated = true
+		r.unnamed = true
 		return nil
 	}
 	r.columns = names
@@ -51,7 +52,8 @@ func (r *rowSink) Row(encoded []byte) error {
 	r.truncated = r.truncated || len(r.rows) >= r.limit
 	if !r.embeddings && !r.truncated {
 		if shorter, omitted := withoutEmbeddings(encoded); omitted {
-			encoded, r.omitted = shorter, true
+			encoded = shorter
+			r.omitted = true
 		}
 	}
 	escaped := encoded

@@ -51,8 +51,10 @@ func listScopes(w *work, a arguments) (*result, error) {
 }
 
 func limitScopes(w *work, a arguments) (*result, error) {
-	m, limits := w.memory(a), memory.Limits{}
-	if m.Scope = a.text("only"); a.has("only") {
+	m := w.memory(a)
+	limits := memory.Limits{}
+	m.Scope = a.text("only")
+	if a.has("only") {
 		if err := CheckScope(m.Scope); err != nil {
 			return nil, apierror.New(apierror.BadRequest, "%s", err)
 		}

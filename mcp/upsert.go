@@ -78,7 +78,8 @@ func upsertGraph(w *work, a arguments) (*result, error) {
 		}
 	}
 	for _, r := range a.objects("relationships") {
-		from, to := arguments{r.object("from")}, arguments{r.object("to")}
+		from := arguments{r.object("from")}
+		to := arguments{r.object("to")}
 		for _, end := range []arguments{from, to} {
 			if err := end.checkKey("key"); err != nil {
 				return nil, err
@@ -167,7 +168,8 @@ func (w *work) indexKeys(a arguments, keys keyUses) error {
 			return err
 		}
 		if out.summary.Stats.IndexesAdded > 0 {
-			created, w.notes = true, append(w.notes, "created an index FOR "+key)
+			created = true
+			w.notes = append(w.notes, "created an index FOR "+key)
 		}
 	}
 	if !created {

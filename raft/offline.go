@@ -56,9 +56,12 @@ func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
 	list, err := snapshots.List()
 	servers := engine.StoredServers(l.store, snapshots)
 	if len(list) > 0 {
-		l.EndIndex, l.EndTerm = list[0].Index, list[0].Term
+		l.EndIndex = list[0].Index
+		l.EndTerm = list[0].Term
 		if engine.Superseded(l.store, l.Last, list[0]) {
-			l.First, l.Last, servers = 0, 0, list[0].Configuration.Servers
+			l.First = 0
+			l.Last = 0
+			servers = list[0].Configuration.Servers
 		}
 	}
 	for _, server := range servers {
@@ -68,7 +71,8 @@ func (l *StoppedLog) read(snapshots hraft.SnapshotStore) (err error) {
 		return err
 	}
 	last, err := l.Entry(l.Last)
-	l.EndIndex, l.EndTerm = l.Last, last.Term
+	l.EndIndex = l.Last
+	l.EndTerm = last.Term
 	return err
 }
 

@@ -62,7 +62,8 @@ func (n roomMaker) makeRoom(sizeBytes uint64) (missingBytes uint64) {
 
 // othersHoldTheData reports whether a majority of the voters, without this node, is healthy, undamaged, and has applied more than it.
 func (n roomMaker) othersHoldTheData() bool {
-	status, holders := n.monitor.Status(n.life.Context()), 0
+	status := n.monitor.Status(n.life.Context())
+	holders := 0
 	for _, m := range status.Members {
 		if m.Voter && m.ID != n.config.NodeID && m.Healthy() && !m.Damaged && m.AppliedIndex > n.machine.Applied() {
 			holders++

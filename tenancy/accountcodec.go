@@ -70,8 +70,13 @@ func (a *Account) DecodeMsgpack(decoder *msgpack.Decoder) error {
 	if err != nil {
 		return err
 	}
-	a.DefaultBurst, a.Operator, a.Identity, a.Admission = false, OperatorChoice{}, "", 0
-	if a.Cypher, a.Isolation = CypherNexus, Serializable; code == msgpcode.FixedArrayLow|shortAccountFields {
+	a.DefaultBurst = false
+	a.Operator = OperatorChoice{}
+	a.Identity = ""
+	a.Admission = 0
+	a.Cypher = CypherNexus
+	a.Isolation = Serializable
+	if code == msgpcode.FixedArrayLow|shortAccountFields {
 		return decoder.Decode((*shortAccount)(a))
 	}
 	if code == msgpcode.FixedArrayLow|unidentifiedAccountFields {

@@ -41,7 +41,8 @@ func NewBinding(databases []string, scope string) (Binding, error) {
 		if err := CheckDatabaseName(name); err != nil {
 			return Binding{}, err
 		}
-		if name = CanonicalDatabase(name); !slices.Contains(names, name) {
+		name = CanonicalDatabase(name)
+		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

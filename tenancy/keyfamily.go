@@ -27,7 +27,8 @@ func (r *KeyRecord) Generate(random io.Reader) (KeyText, error) {
 		family = familyOfParent(r.Narrowing.Parent)
 	}
 	key, part, err := generateKey(r.Kind, family, random)
-	r.ID, r.SecretSHA256 = part.ID, part.SecretHash
+	r.ID = part.ID
+	r.SecretSHA256 = part.SecretHash
 	r.Narrowing.HubID = ""
 	return key, err
 }

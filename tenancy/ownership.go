@@ -112,20 +112,31 @@ var ErrStep = apierror.Sentinel(apierror.Conflict, "the move of the tenant is no
 
 // After returns the residence after a step, or ErrStep.
 func (r Ownership) After(s Step) (Ownership, error) {
-	running, newer := s.Epoch == r.Move, s.Epoch > max(r.Move, r.Epoch)
+	running := s.Epoch == r.Move
+	newer := s.Epoch > max(r.Move, r.Epoch)
 	switch k, p := s.Kind, r.Phase; {
 	case k == StepLeave && p == PhaseResident:
-		r.Phase, r.Wish, r.Attempts, r.Failure = PhaseLeaving, s.Text, 0, ""
+		r.Phase = PhaseLeaving
+		r.Wish = s.Text
+		r.Attempts = 0
+		r.Failure = ""
 	case k == StepAttempt && p == PhaseLeaving && r.Target == 0 && newer && s.Cell != 0:
-		r.Move, r.Target = s.Epoch, s.Cell
+		r.Move = s.Epoch
+		r.Target = s.Cell
 	case k == StepFence && p == PhaseLeaving && running && r.Target != 0:
 		r.Phase = PhaseFenced
 	case k == StepDepart && p == PhaseFenced && running:
 		r = Ownership{Phase: PhaseDeparted, Epoch: r.Move, Owner: r.Target, Move: r.Move}
 	case k == StepRetry && (p == PhaseLeaving || p == PhaseFenced) && running:
-		r.Phase, r.Target, r.Attempts, r.Failure = PhaseLeaving, 0, r.Attempts+1, s.Text
+		r.Phase = PhaseLeaving
+		r.Target = 0
+		r.Attempts++
+		r.Failure = s.Text
 	case k == StepGiveUp && (p == PhaseLeaving || p == PhaseFenced) && running:
-		r.Phase, r.Target, r.Attempts, r.Failure = PhaseResident, 0, r.Attempts+1, s.Text
+		r.Phase = PhaseResident
+		r.Target = 0
+		r.Attempts++
+		r.Failure = s.Text
 	case k == StepPurge && p == PhaseDeparted && running:
 		r.Phase = PhaseGone
 	case k == StepDiverge && p <= PhaseDeparted && s.Epoch >= r.Epoch && s.Cell != 0:

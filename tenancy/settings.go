@@ -22,7 +22,8 @@ func (s Settings) WithoutDefaults() Settings { return s.Apply(Account{}).Setting
 
 // Apply returns the account with the settings.
 func (s Settings) Apply(a Account) Account {
-	a.Cypher, a.Isolation = *cmp.Or(s.Cypher, &a.Cypher), *cmp.Or(s.Isolation, &a.Isolation)
+	a.Cypher = *cmp.Or(s.Cypher, &a.Cypher)
+	a.Isolation = *cmp.Or(s.Isolation, &a.Isolation)
 	return a
 }
 

@@ -116,7 +116,8 @@ func addLimit(standing meter.QuotaStatus, e *apierror.Error) *apierror.Error {
 	}
 	switch e.Quota {
 	case meter.QuotaRate:
-		e.Limit, e.Used = standing.PerSecond, standing.PerSecond
+		e.Limit = standing.PerSecond
+		e.Used = standing.PerSecond
 		if next := time.Duration(standing.NextInNs); next != math.MaxInt64 {
 			e.ResetsAtMs = leader.NowMs() + max(1, int64((next+time.Millisecond-1)/time.Millisecond))
 			e.RetryAfterSeconds = max(1, int((next+time.Second-1)/time.Second))
@@ -126,7 +127,8 @@ func addLimit(standing meter.QuotaStatus, e *apierror.Error) *apierror.Error {
 		if e.Limit, limited = standing.Requests.Number(); limited {
 			e.Used = standing.UsedRequests
 		} else {
-			e.Quota, e.Used = meter.QuotaWrites, standing.UsedWrites
+			e.Quota = meter.QuotaWrites
+			e.Used = standing.UsedWrites
 			e.Limit, _ = standing.Writes.Number()
 		}
 		e.ResetsAtMs = standing.EndsAtMs

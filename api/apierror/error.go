@@ -73,7 +73,9 @@ func (e *Error) AfterBatches(n uint64) *Error {
 	after.More.Batches, after.cause = n, nil
 	after.Detail = fmt.Sprintf("%s. Before that, %d batches of the query were committed, and they stay", e.Reason(), n)
 	if e.Traits().Retryable {
-		after.Code, after.RetryAfterSeconds, after.Hint = UnknownOutcome, 0, "check which changes were committed before you send the query again"
+		after.Code = UnknownOutcome
+		after.RetryAfterSeconds = 0
+		after.Hint = "check which changes were committed before you send the query again"
 	}
 	return &after
 }

@@ -17,7 +17,8 @@ func (c *Cluster) StartBeside(t testing.TB, n int) *Cluster {
 // AddCell starts a cluster and makes it a cell of this one. It returns when all nodes know of each other's cell.
 func (c *Cluster) AddCell(t testing.TB, n int, name string, labels ...string) *Cluster {
 	t.Helper()
-	cell, home := c.StartBeside(t, n), c.Leader(t)
+	cell := c.StartBeside(t, n)
+	home := c.Leader(t)
 	token, err := home.Service.Components().Cells.Invite(t.Context(), c.Operator(t, home), cells.Invitation{Name: name, Labels: labels})
 	if err != nil {
 		t.Fatal(err)

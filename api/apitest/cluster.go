@@ -135,7 +135,8 @@ func (c *Cluster) provision(t testing.TB, nodes int) {
 	var specs []provision.NodeSpec
 	for range nodes {
 		n := newNode(t, c)
-		c.Nodes, specs = append(c.Nodes, n), append(specs, n.spec)
+		c.Nodes = append(c.Nodes, n)
+		specs = append(specs, n.spec)
 	}
 	founders := nodes - c.options.Joining
 	for _, n := range c.Nodes[:founders] {

@@ -109,7 +109,8 @@ func (f *flow) read(into []byte) (int, error) {
 func (f *flow) take(into []byte) int {
 	first := &f.parcels[0]
 	n := copy(into, first.data)
-	if first.data = first.data[n:]; len(first.data) == 0 {
+	first.data = first.data[n:]
+	if len(first.data) == 0 {
 		f.parcels = f.parcels[1:]
 	}
 	return n

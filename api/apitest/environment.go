@@ -30,15 +30,20 @@ func (n *Node) loadSettings() (*config.Config, error) {
 		return nil, err
 	}
 	o := n.cluster.options
-	c.HTTP.Listen, c.Bolt.Listen, c.RPC.Listen, c.Peer.Listen = n.HTTPAddress, n.BoltAddress, n.RPCAddress, n.peerAddress
+	c.HTTP.Listen = n.HTTPAddress
+	c.Bolt.Listen = n.BoltAddress
+	c.RPC.Listen = n.RPCAddress
+	c.Peer.Listen = n.peerAddress
 	if c.Cluster.Bootstrap {
 		c.Cluster.Peers = n.cluster.peers
 	}
 	if o.Network == nil {
 		c.Gossip.Listen = ""
 	}
-	c.DiskReserve, c.MemoryBudget = reserveBytes, int64(cmp.Or(n.MemoryBudgetBytes, defaultBudgetBytes))
-	c.TimeoutFactor, c.MaxStaleness = cmp.Or(o.TimeoutFactor, c.TimeoutFactor), cmp.Or(o.MaxStaleness, c.MaxStaleness)
+	c.DiskReserve = reserveBytes
+	c.MemoryBudget = int64(cmp.Or(n.MemoryBudgetBytes, defaultBudgetBytes))
+	c.TimeoutFactor = cmp.Or(o.TimeoutFactor, c.TimeoutFactor)
+	c.MaxStaleness = cmp.Or(o.MaxStaleness, c.MaxStaleness)
 	c.HTTP.MaxBodyBytes = cmp.Or(o.MaxBodyBytes, c.HTTP.MaxBodyBytes)
 	c.HTTP.MaxBodyBytesGiven = c.HTTP.MaxBodyBytesGiven || o.MaxBodyBytes != 0
 	c.Audit.Enabled = c.Audit.Enabled && !o.Unaudited
@@ -97,9 +102,11 @@ func (n *Node) overrideRaft(c *raft.Config) {
 
 func (n *Node) overrideService(c *api.Config) {
 	o, q := n.cluster.options, &c.Queries
-	c.DigestEvery, c.ScrubEvery = cmp.Or(o.DigestEvery, c.DigestEvery), cmp.Or(o.ScrubEvery, c.ScrubEvery)
+	c.DigestEvery = cmp.Or(o.DigestEvery, c.DigestEvery)
+	c.ScrubEvery = cmp.Or(o.ScrubEvery, c.ScrubEvery)
 	c.AuditHeadsEvery = cmp.Or(o.AuditHeadsEvery, c.AuditHeadsEvery)
-	q.PerTenant, q.QueuePerTenant = cmp.Or(o.QueriesAtOnce, q.PerTenant), cmp.Or(o.QueriesQueued, q.QueuePerTenant)
+	q.PerTenant = cmp.Or(o.QueriesAtOnce, q.PerTenant)
+	q.QueuePerTenant = cmp.Or(o.QueriesQueued, q.QueuePerTenant)
 	q.MemoryBytes = cmp.Or(o.QueryMemoryBytes, q.MemoryBytes)
 	if c.Control != nil && o.Control != nil && o.Control.Adjust != nil {
 		o.Control.Adjust(c.Control)

@@ -11,7 +11,8 @@ import (
 // Ghost adds a learner that dies at once, and returns its id: a member that never answers.
 func (c *Cluster) Ghost(t testing.TB) string {
 	t.Helper()
-	id, leader := randomID(), c.Leader(t)
+	id := randomID()
+	leader := c.Leader(t)
 	authority, err := provision.LoadAuthority(c.dir)
 	certificate, key, err := must(t, authority, err).Issue(id, []string{"127.0.0.1"})
 	if err != nil {

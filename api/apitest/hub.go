@@ -170,7 +170,9 @@ func (h *Hub) Reports(id string) []hivehub.UsageReport {
 
 // Event returns an event that is signed now.
 func (h *Hub) Event() hivehub.SignedEvent {
-	body, timestamp, nonce := []byte(`{"type":"quota.changed","id":"x"}`), strconv.FormatInt(time.Now().Unix(), 10), rand.Text()
+	body := []byte(`{"type":"quota.changed","id":"x"}`)
+	timestamp := strconv.FormatInt(time.Now().Unix(), 10)
+	nonce := rand.Text()
 	return hivehub.SignedEvent{
 		Signature: hivehub.SignEvent(tenancy.NewSecret(hubEventsSecret), timestamp, nonce, body), Timestamp: timestamp, Nonce: nonce, Body: body,
 	}

@@ -102,7 +102,8 @@ func (n *Network) connect(ctx context.Context, address string, delay func() time
 	if to == nil {
 		return nil, fmt.Errorf("dial %s: %w", address, syscall.ECONNREFUSED)
 	}
-	there, back := newFlow(delay), newFlow(delay)
+	there := newFlow(delay)
+	back := newFlow(delay)
 	select {
 	case to.coming <- &end{in: there, out: back, here: to.at, other: "dialled"}:
 		return &end{in: back, out: there, here: "dialled", other: to.at}, nil

@@ -44,7 +44,8 @@ func (c *Chain) describe() {
 	for _, s := range c.files {
 		c.First = s.first
 		if entry, ok := s.firstEntry(); ok {
-			c.Oldest, c.Node = entry.Time, entry.Node
+			c.Oldest = entry.Time
+			c.Node = entry.Node
 			return
 		}
 	}
@@ -61,7 +62,8 @@ func (s segment) firstEntry() (first Entry, found bool) {
 
 // Piece returns the lines from a sequence number on, or from the first one that is kept, as they are in the files.
 func (c Chain) Piece(from uint64) (p Piece, next uint64, err error) {
-	p, next = Piece{NodeID: c.NodeID}, from
+	p = Piece{NodeID: c.NodeID}
+	next = from
 	for i, s := range c.files {
 		if i+1 < len(c.files) && c.files[i+1].first <= next {
 			continue
@@ -81,7 +83,8 @@ func (c Chain) Piece(from uint64) (p Piece, next uint64, err error) {
 			case len(p.Lines) == 0:
 				p.First = next
 			}
-			p.Lines, next = append(append(p.Lines, line...), '\n'), next+1
+			p.Lines = append(append(p.Lines, line...), '\n')
+			next++
 			return nil
 		})
 		if errors.Is(err, errPageFull) {

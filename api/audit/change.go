@@ -28,7 +28,8 @@ const (
 func fitting(changes []Change) int {
 	var text []byte
 	for i := range changes {
-		if text = appendChange(append(text, ','), &changes[i]); len(text) > maxChangeBytes {
+		text = appendChange(append(text, ','), &changes[i])
+		if len(text) > maxChangeBytes {
 			return max(i, 1)
 		}
 	}

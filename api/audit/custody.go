@@ -65,7 +65,8 @@ func VerifyCustody(dir string) error {
 // custodyIn returns the last note with a function about each inherited chain.
 func custodyIn(dir, function string) (map[string]uint64, error) {
 	own, err := segments(files.System{}, dir)
-	notes, marker := map[string]uint64{}, appendText(nil, "function", function)
+	notes := map[string]uint64{}
+	marker := appendText(nil, "function", function)
 	for i := 0; i < len(own) && err == nil; i++ {
 		_, _, err = own[i].lines(func(line []byte) error {
 			if !bytes.Contains(line, marker) {

@@ -144,7 +144,8 @@ func (l *Log) store(old Chain, p Piece) error {
 		if err != nil {
 			return err
 		}
-		p.First, p.Lines = last.first, append(before, p.Lines...)
+		p.First = last.first
+		p.Lines = append(before, p.Lines...)
 	}
 	return system.Replace(segmentAt(system, dir, p.First).path, p.Lines, 0o600)
 }

@@ -17,7 +17,10 @@ type keeper struct {
 }
 
 func (k *keeper) start(l *Log) {
-	k.log, k.work, k.stop, k.ended = l, make(chan struct{}, 1), make(chan struct{}), make(chan struct{})
+	k.log = l
+	k.work = make(chan struct{}, 1)
+	k.stop = make(chan struct{})
+	k.ended = make(chan struct{})
 	go k.run()
 }
 
@@ -68,7 +71,9 @@ func (k *keeper) runOnce() error {
 	}
 	l.mu.Lock()
 	l.rotate()
-	sheet, used, stuck := l.file, l.file.used, l.isFull()
+	sheet := l.file
+	used := l.file.used
+	stuck := l.isFull()
 	l.room.Broadcast()
 	l.mu.Unlock()
 	if err := k.finish(); err != nil {
@@ -81,7 +86,8 @@ func (k *keeper) runOnce() error {
 		if err := sheet.sync(); err != nil {
 			return err
 		}
-		k.current, k.synced = sheet, used
+		k.current = sheet
+		k.synced = used
 	}
 	if !stuck {
 		l.failing.Store(nil)

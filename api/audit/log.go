@@ -104,7 +104,8 @@ func Open(c Config) (*Log, error) {
 func (l *Log) Append(r Record) error {
 	for rest := r.Changes; ; {
 		count := fitting(rest)
-		r.Changes, rest = rest[:count], rest[count:]
+		r.Changes = rest[:count]
+		rest = rest[count:]
 		if err := l.appendLine(&r); err != nil || len(rest) == 0 {
 			return err
 		}
@@ -151,7 +152,8 @@ func (l *Log) rotate() {
 		l.noteFailure(err)
 		return
 	}
-	l.full, l.file = append(l.full, l.file), next
+	l.full = append(l.full, l.file)
+	l.file = next
 	l.keeper.wake()
 }
 

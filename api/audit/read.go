@@ -80,7 +80,9 @@ func (l *Log) Read(from uint64, filter Filter, limit int) (Page, error) {
 
 // Read is Log.Read for one of so many chains that are read for the same page.
 func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error) {
-	page, list, mark := Page{Next: max(from, 1)}, c.files, filter.mark()
+	page := Page{Next: max(from, 1)}
+	list := c.files
+	mark := filter.mark()
 	var scanned, glanced, size, lines int
 	limit = min(max(limit, 1), MaxPage)
 	if page.Next > c.Last {
@@ -96,7 +98,8 @@ func (c Chain) Read(from uint64, filter Filter, limit, chains int) (Page, error)
 			if len(page.Entries) == limit || scanned+glanced/glancesPerScan >= maxScanned/chains || size >= maxPageBytes/chains || page.Next > c.Last {
 				return errPageFull
 			}
-			if lines++; lines%linesPerStep == 1 && filter.Pace != nil {
+			lines++
+			if lines%linesPerStep == 1 && filter.Pace != nil {
 				if err := filter.Pace(); err != nil {
 					return err
 				}

@@ -129,7 +129,8 @@ func appendFields(dst []byte, r *Record, node string) []byte {
 
 // appendTime appends a time in timeFormat. The library is several times as fast for whole seconds in RFC 3339.
 func appendTime(dst []byte, utc time.Time) []byte {
-	dst, ms := utc.AppendFormat(dst, time.RFC3339), utc.Nanosecond()/1e6
+	dst = utc.AppendFormat(dst, time.RFC3339)
+	ms := utc.Nanosecond() / 1e6
 	return append(dst[:len(dst)-1], '.', byte('0'+ms/100), byte('0'+ms/10%10), byte('0'+ms%10), 'Z')
 }
 

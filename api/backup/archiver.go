@@ -139,7 +139,8 @@ func (a *Archiver) step() error {
 	if machine.ClusterID() == "" {
 		return nil
 	}
-	archive, last := ArchiveOf(a.config.Folder, machine.ClusterID(), machine.Epoch()), machine.Applied()
+	archive := ArchiveOf(a.config.Folder, machine.ClusterID(), machine.Epoch())
+	last := machine.Applied()
 	first, err := a.nextIndex(archive)
 	if err != nil || first == 0 || first > last {
 		return err
@@ -147,7 +148,8 @@ func (a *Archiver) step() error {
 	var batch Batch
 	synced := time.Now()
 	return a.config.Log.Entries(first, last, func(entry *fsm.Entry) error {
-		if batch.Add(entry); batch.inFrame() && entry.Index < last {
+		batch.Add(entry)
+		if batch.inFrame() && entry.Index < last {
 			return nil
 		}
 		err := a.append(archive, &batch)
@@ -237,7 +239,8 @@ func (a *Archiver) openFile(archive Archive, first uint64) (err error) {
 	if a.file, err = os.OpenFile(archive.pathOf(first, a.config.NodeID), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600); err != nil {
 		return err
 	}
-	a.opened, a.written = time.Now(), 0
+	a.opened = time.Now()
+	a.written = 0
 	return fsm.StoreOptions{}.Files().SyncDir(archive.dir)
 }
 

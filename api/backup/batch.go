@@ -18,7 +18,8 @@ type Batch struct {
 // Add appends the entry after Last.
 func (b *Batch) Add(entry *fsm.Entry) {
 	if b.First == 0 {
-		b.First, b.file = entry.Index, []byte(archiveMagic)
+		b.First = entry.Index
+		b.file = []byte(archiveMagic)
 	}
 	b.Last, b.pairs = entry.Index, appendEntry(b.pairs, entry)
 	if len(b.pairs) >= maxChunkBytes {
@@ -33,7 +34,8 @@ func (b *Batch) reset() { *b = Batch{pairs: b.pairs[:0]} }
 
 func (b *Batch) endFrame() {
 	if b.inFrame() {
-		b.file, b.pairs = appendFrame(b.file, frameEntries, compressor().EncodeAll(b.pairs, nil)), b.pairs[:0]
+		b.file = appendFrame(b.file, frameEntries, compressor().EncodeAll(b.pairs, nil))
+		b.pairs = b.pairs[:0]
 	}
 }
 

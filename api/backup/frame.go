@@ -85,7 +85,8 @@ func (r *frameReader) next() (frameKind, []byte, error) {
 	if err != nil {
 		return 0, nil, err
 	}
-	kind, length := frameKind(prefix[0]), binary.BigEndian.Uint32(prefix[1:])
+	kind := frameKind(prefix[0])
+	length := binary.BigEndian.Uint32(prefix[1:])
 	if length > maxFrameBytes {
 		return 0, nil, damaged("a frame of %d bytes", length)
 	}
@@ -146,7 +147,8 @@ func visitPairs(data []byte, visit func(key, value []byte) error) error {
 			if used <= 0 || length > uint64(len(data)-used) {
 				return damaged("a record extends beyond its frame")
 			}
-			pair[i], data = data[used:used+int(length)], data[used+int(length):]
+			pair[i] = data[used : used+int(length)]
+			data = data[used+int(length):]
 		}
 		if err := visit(pair[0], pair[1]); err != nil {
 			return err

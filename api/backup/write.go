@@ -76,7 +76,8 @@ func Write(out io.Writer, machine *fsm.StateMachine, only tenancy.ID, now func()
 	if !only.IsZero() {
 		header.Service, header.Written = machine.Service(), machine.Registry().WrittenAfter(only, machine.History().Term)
 		if !record.Complete || stamp.Status == tenancy.StatusSuspended { // a diverged copy keeps its status when its tenant is resumed
-			header.StatusEpoch, header.StatusMs = stamp.Epoch, stamp.RevisionMs
+			header.StatusEpoch = stamp.Epoch
+			header.StatusMs = stamp.RevisionMs
 		}
 		header.Holds = record.Holds()
 		if header.RevokedKeys, err = machine.Directory().RevokedKeys(only); err != nil {
@@ -139,7 +140,8 @@ func (w *writer) endChunk() error {
 	id := sha256.Sum256(w.chunk)
 	w.body = binary.BigEndian.AppendUint32(append(w.body[:0], id[:]...), w.records)
 	w.body = compressor().EncodeAll(w.chunk, w.body)
-	w.chunk, w.records = w.chunk[:0], 0
+	w.chunk = w.chunk[:0]
+	w.records = 0
 	return w.frame(frameChunk, w.body)
 }
 

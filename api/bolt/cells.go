@@ -80,7 +80,10 @@ func (s *Server) serveGreeting(client *socket.Conn, reader *bufio.Reader, watche
 		return false
 	}
 	session := newSession(s, client, client, newInbox(client, client, reader, socket.MaxLoginMessage), version{g.Major, g.Minor})
-	session.sent, session.utc, session.filter, session.reusable = g.Sent, g.UTC, notificationFilter{g.Severity, g.Disabled}, g.Reusable
+	session.sent = g.Sent
+	session.utc = g.UTC
+	session.filter = notificationFilter{g.Severity, g.Disabled}
+	session.reusable = g.Reusable
 	if g.Heartbeats {
 		session.watchdog.tick = closeWhenSilent(session.in, watched)
 	}
@@ -91,7 +94,8 @@ func (s *Server) serveGreeting(client *socket.Conn, reader *bufio.Reader, watche
 	} else if err != nil {
 		answer.Code, answer.Message = failureOf(err).code, failureOf(err).message
 	} else if !spoken.has(session.version) {
-		answer.Code, answer.Message = codeUnavailable, "The tenant's cell does not speak this version of Bolt"
+		answer.Code = codeUnavailable
+		answer.Message = "The tenant's cell does not speak this version of Bolt"
 	}
 	encoded, err := msgpack.Marshal(&answer)
 	if err == nil {
@@ -135,7 +139,8 @@ func (s *session) dispatch(m message) error {
 	}
 	if s.tenant.IsZero() || m.refused != nil || tag == tagLogoff || !s.server.config.Service.Router().Active() {
 		err := s.handle(m)
-		if s.leaveCell(); err != errForwardAgain { // the cluster may have become a cell during a wait
+		s.leaveCell()
+		if err != errForwardAgain { // the cluster may have become a cell during a wait
 			return err
 		}
 	}

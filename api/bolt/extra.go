@@ -124,7 +124,8 @@ func (r *repeatedOptions) of(v value.Value) (statementOptions, error) {
 		return r.options, nil
 	}
 	options, err := statementOptionsOf(v)
-	if *r = (repeatedOptions{}); err == nil && v.Kind() == value.KindMap && v.Spread() <= maxRepeatedBytes {
+	*r = repeatedOptions{}
+	if err == nil && v.Kind() == value.KindMap && v.Spread() <= maxRepeatedBytes {
 		*r = repeatedOptions{v.Map(), options}
 	}
 	return options, err

@@ -174,7 +174,9 @@ func (in *inbox) counter() *running.Load {
 func (in *inbox) admitted(count func() *running.Load, most int, raised func() admission.SizeLimit) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.count, in.most, in.raised = count, most, raised
+	in.count = count
+	in.most = most
+	in.raised = raised
 }
 
 // chunk reads the size of the next chunk.
@@ -185,7 +187,8 @@ func (in *inbox) chunk() (int, error) {
 	}
 	size := int(binary.BigEndian.Uint16(head))
 	if size < tinyChunkBytes {
-		if in.tinyChunks++; in.tinyChunks%tinyChunksPerPause == 0 {
+		in.tinyChunks++
+		if in.tinyChunks%tinyChunksPerPause == 0 {
 			time.Sleep(tinyChunksPause)
 		}
 	}

@@ -47,7 +47,8 @@ func (t *ticker) set(on bool) {
 	if t.on == on {
 		return
 	}
-	switch t.on = on; {
+	t.on = on
+	switch {
 	case !on:
 		t.timer.Stop()
 	case t.timer == nil:
@@ -87,7 +88,8 @@ func closeWhenSilent(in *inbox, from *watchedReader) (tick func()) {
 	var silent int
 	return func() {
 		steps := from.steps.Load()
-		if silent++; steps != last || steps%2 == 0 {
+		silent++
+		if steps != last || steps%2 == 0 {
 			last, silent = steps, 0
 		}
 		if silent < maxSilentIntervals {
@@ -102,7 +104,8 @@ func closeWhenSilent(in *inbox, from *watchedReader) (tick func()) {
 // setInTx follows the owner's transaction. No heartbeat is sent after its end: on a released connection, that would be read as a
 // greeting.
 func (u *upstream) setInTx(open bool) {
-	if u.inTx = open; !open {
+	u.inTx = open
+	if !open {
 		u.first = firstQuery{}
 	}
 	u.heartbeats.set(open)

@@ -43,7 +43,8 @@ func (s *session) settle() {
 	s.client.Keep(kept - s.usage.keptBytes)
 	s.usage.keptBytes = kept
 	if s.usage.active {
-		s.usage.active, s.usage.lastActive = false, time.Now()
+		s.usage.active = false
+		s.usage.lastActive = time.Now()
 	}
 	timeout := s.client.IdleTimeout()
 	if len(s.results.all) > 0 {

@@ -160,7 +160,8 @@ func (in *inbox) ahead() bool {
 		in.seen = in.busy
 		return false
 	}
-	if in.startReading(); in.busy && in.full() && in.client.ClientGone() {
+	in.startReading()
+	if in.busy && in.full() && in.client.ClientGone() {
 		in.interrupt(true)
 	}
 	return true

@@ -15,7 +15,8 @@ var errAuthExpired = &failure{codeUnauthorized, "The API key was revoked or has 
 // beginRequest starts the session's current request, with the principal of the previous one until renew.
 func (s *session) beginRequest() {
 	s.current = s.server.config.Service.Pipeline().Begin(lifecycle.Bolt, s.id)
-	s.current.Principal, s.current.Permission = s.principal, tenancy.PermissionByPlan
+	s.current.Principal = s.principal
+	s.current.Permission = tenancy.PermissionByPlan
 	if s.tx != nil {
 		s.current.Parent = lifecycle.TraceParentFromMetadata(s.tx.metadata)
 	}

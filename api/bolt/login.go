@@ -36,7 +36,8 @@ func (s *session) hello(f []value.Value) error {
 			return err
 		}
 	}
-	answer, hints := &fields{}, &fields{}
+	answer := &fields{}
+	hints := &fields{}
 	answer.text("server", ServerAgent)
 	answer.text("connection_id", s.id)
 	hints.int("connection.recv_timeout_seconds", int64(receiveTimeout/time.Second))
@@ -65,7 +66,10 @@ func (s *session) logoff([]value.Value) error {
 	}
 	s.dropUpstream()
 	s.countTraffic()
-	s.stage, s.parsed, s.principal, s.credential = greeted, tenancy.Credential{}, tenancy.Principal{}, ""
+	s.stage = greeted
+	s.parsed = tenancy.Credential{}
+	s.principal = tenancy.Principal{}
+	s.credential = ""
 	s.in.admitted(nil, socket.MaxLoginMessage, nil)
 	s.tenant = tenancy.ID{}
 	s.client.LoggedOut()
@@ -91,7 +95,8 @@ func (s *session) loginWith(credential string) error {
 		return &brokenError{failureOf(err)}
 	}
 	defer pass.Leave()
-	principal, tenant := tenancy.Principal{}, pass.Tenant
+	principal := tenancy.Principal{}
+	tenant := pass.Tenant
 	if !pass.Elsewhere {
 		principal, err = s.server.config.Service.Authenticate(credential)
 		tenant = principal.Tenant()
@@ -106,8 +111,13 @@ func (s *session) loginWith(credential string) error {
 	if err := s.client.LoggedInAs(tenant); err != nil {
 		return &brokenError{failureOf(err)}
 	}
-	credential, s.usage.active = strings.Clone(credential), true // not the white space around it
-	s.stage, s.credential, s.parsed, s.principal = ready, credential, tenancy.ParseCredential(credential), principal
+	// not the white space around it
+	credential = strings.Clone(credential)
+	s.usage.active = true
+	s.stage = ready
+	s.credential = credential
+	s.parsed = tenancy.ParseCredential(credential)
+	s.principal = principal
 	s.tenant = tenant
 	most := s.server.config.MaxMessageBytes
 	s.in.admitted(s.newLoad, most, func() admission.SizeLimit { return s.server.config.Service.MessageLimit(tenant, int64(most)) })
@@ -116,7 +126,8 @@ func (s *session) loginWith(credential string) error {
 
 // credentialOf returns the API key or the access token. Its owner may have any name.
 func (s *session) credentialOf(e *extra) (string, error) {
-	scheme, key := e.text("scheme"), strings.TrimSpace(e.text("credentials"))
+	scheme := e.text("scheme")
+	key := strings.TrimSpace(e.text("credentials"))
 	switch {
 	case e.err != nil:
 		return "", e.err
@@ -146,7 +157,9 @@ func (s *session) renew() error {
 		}
 		return errAuthExpired
 	}
-	s.principal, s.current.Principal, s.usage.active = principal, principal, err == nil
+	s.principal = principal
+	s.current.Principal = principal
+	s.usage.active = err == nil
 	return err
 }
 

@@ -47,7 +47,8 @@ func (o *outbox) addFor(request *running.Load, message []byte) error {
 		o.buffer = append(binary.BigEndian.AppendUint16(o.buffer, maxChunk), message[:maxChunk]...)
 		resume := request.AwaitClient()
 		err := o.send() // so that a large message is not copied whole
-		if resume(); err != nil {
+		resume()
+		if err != nil {
 			return err
 		}
 	}
@@ -98,7 +99,8 @@ func (o *outbox) send() error {
 		o.err = fmt.Errorf("send to the client: %w", err)
 	}
 	o.bytes += uint64(len(o.buffer))
-	if o.buffer = o.buffer[:0]; cap(o.buffer) > 4*flushBytes { // after a large row
+	o.buffer = o.buffer[:0]
+	if cap(o.buffer) > 4*flushBytes { // after a large row
 		o.buffer = nil
 	}
 	return o.err

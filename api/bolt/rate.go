@@ -30,7 +30,8 @@ func (s *session) passRate(turn ledger.TurnKind, timeout time.Duration) (time.Ti
 	var waited context.Context
 	err := s.current.RateInTurn(turn, func() (context.Context, context.CancelFunc) {
 		var done func()
-		if waited, done = s.beginWait(); timeout <= 0 {
+		waited, done = s.beginWait()
+		if timeout <= 0 {
 			return waited, done
 		}
 		ctx, cancel := context.WithDeadline(waited, s.current.Started.Add(timeout))

@@ -62,7 +62,8 @@ var errDeserted = fmt.Errorf("the client has ended the result: %w", context.Canc
 
 // Columns implements query.Sink: it answers RUN.
 func (r *result) Columns(names []string) error {
-	r.columns, r.answered = len(names), true
+	r.columns = len(names)
+	r.answered = true
 	r.session.watchdog.set(r.inTx)
 	f := r.session.fields()
 	f.key("fields")
@@ -114,7 +115,8 @@ func (r *result) deliver(row []byte) error {
 		return err
 	}
 	r.counted = max(r.counted, size)
-	r.kept, r.size = append(r.kept, append(make([]byte, 0, len(row)), row...)), size
+	r.kept = append(r.kept, append(make([]byte, 0, len(row)), row...))
+	r.size = size
 	for r.size > keptBytes && !r.detached {
 		if err := r.await(); err != nil {
 			return err
@@ -214,11 +216,14 @@ func (r *result) take(m message) error {
 
 // request answers PULL or DISCARD, as far as rows are there. The running query does the rest.
 func (r *result) request(n int64, discard bool) error {
-	r.serving, r.credit, r.discard = true, n, discard
+	r.serving = true
+	r.credit = n
+	r.discard = discard
 	for len(r.kept) > 0 && r.credit != 0 {
 		row := r.kept[0]
 		r.kept[0] = nil
-		r.kept, r.size = r.kept[1:], r.size-len(row)-rowBytes
+		r.kept = r.kept[1:]
+		r.size = r.size - len(row) - rowBytes
 		if r.credit > 0 {
 			r.credit--
 		}
@@ -239,7 +244,10 @@ func (r *result) request(n int64, discard bool) error {
 
 // finish ends the run of the statement. The error is the answer to the client's present request.
 func (r *result) finish(summary statement.Summary, err error) error {
-	r.done, r.summary, r.err, r.row = true, summary, err, nil
+	r.done = true
+	r.summary = summary
+	r.err = err
+	r.row = nil
 	r.patience = running.Pauser{} // it refers to the query, with its text
 	s := r.session
 	if r.replaced {

@@ -18,7 +18,8 @@ type openResults struct {
 // next returns an empty result.
 func (o *openResults) next() *result {
 	r := o.spare
-	if o.spare = nil; r == nil {
+	o.spare = nil
+	if r == nil {
 		r = new(result)
 	}
 	*r = result{}
@@ -64,7 +65,8 @@ func (o *openResults) find(id int64) *result {
 func (o *openResults) remove(r *result) {
 	for i, one := range o.all {
 		if one == r {
-			o.all, o.bytes = slices.Delete(o.all, i, i+1), o.bytes-r.held
+			o.all = slices.Delete(o.all, i, i+1)
+			o.bytes -= r.held
 			r.load.Release()
 			return
 		}
@@ -77,7 +79,9 @@ func (o *openResults) drop() {
 		r.kept, r.deserted = nil, true
 		r.load.Release()
 	}
-	o.all, o.bytes, o.last = nil, 0, 0
+	o.all = nil
+	o.bytes = 0
+	o.last = 0
 }
 
 func (s *session) pull(f []value.Value) error { return s.rows(f[0], "PULL", false) }
@@ -87,7 +91,8 @@ func (s *session) discard(f []value.Value) error { return s.rows(f[0], "DISCARD"
 // rows answers PULL and DISCARD.
 func (s *session) rows(extra value.Value, name string, discard bool) error {
 	e := extraOf(extra)
-	n, id := e.int("n", everything), e.int("qid", -1)
+	n := e.int("n", everything)
+	id := e.int("qid", -1)
 	if e.err != nil {
 		return e.err
 	}

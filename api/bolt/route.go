@@ -41,7 +41,8 @@ func (s *session) route(f []value.Value) error {
 	if len(all) == 0 {
 		return &failure{codeUnavailable, "No node of the cluster can be reached over Bolt at the moment"}
 	}
-	table, answer := &fields{}, &fields{}
+	table := &fields{}
+	answer := &fields{}
 	table.int("ttl", routeSeconds)
 	table.text("db", s.named(database))
 	table.key("servers")

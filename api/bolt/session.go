@@ -157,7 +157,8 @@ func (s *session) handle(m message) error {
 	if m.refused != nil {
 		return m.refused
 	}
-	if s.uncountedBytes = 0; m.load == nil && len(m.body) > readerBytes {
+	s.uncountedBytes = 0
+	if m.load == nil && len(m.body) > readerBytes {
 		s.uncountedBytes = messageCopies * int64(len(m.body))
 	}
 	reader := packstream.NewReader(m.body, counted(m.load))
@@ -305,7 +306,8 @@ func newSession(server *Server, client *socket.Conn, conn net.Conn, in *inbox, v
 	}
 	stages := server.config.Service.Pipeline().Stopping()
 	s.grace, s.endGrace = stages.WithGrace(ctx)
-	s.patience, s.stopper.session = stages.Patience(), s
+	s.patience = stages.Patience()
+	s.stopper.session = s
 	in.interrupt = s.work.interrupt
 	s.look = time.AfterFunc(time.Hour, s.lookAround)
 	s.look.Stop()

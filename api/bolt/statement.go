@@ -20,18 +20,23 @@ func (s *session) run(f []value.Value) error {
 		return err
 	}
 	r := s.results.next()
-	r.session, r.inTx = s, s.tx != nil
+	r.session = s
+	r.inTx = s.tx != nil
 	s.beginRequest()
 	request := statement.Request{
 		Query: f[0].Str(), Parameters: f[1].Map(), Format: s.version.format(s.utc), Patience: &r.patience,
 		Route: "BOLT RUN", RequestID: s.id,
 	}
 	if r.inTx {
-		r.database, request.Timeout, request.Metadata = s.tx.database, s.tx.left(), s.tx.metadata
+		r.database = s.tx.database
+		request.Timeout = s.tx.left()
+		request.Metadata = s.tx.metadata
 		r.filter = s.tx.filter
 	} else {
-		r.database, request.Database = s.named(options.database), options.database
-		request.ReadOnly, request.Timeout = options.readOnly, options.timeout
+		r.database = s.named(options.database)
+		request.Database = options.database
+		request.ReadOnly = options.readOnly
+		request.Timeout = options.timeout
 		request.Metadata, r.filter = options.metadata, options.filter.over(s.filter)
 		s.current.Parent = lifecycle.TraceParentFromMetadata(options.metadata)
 	}
@@ -63,8 +68,11 @@ func (s *session) execute(r *result, request statement.Request, bookmarks []stri
 	if err := s.results.add(r); err != nil {
 		return err
 	}
-	request.Principal, request.Load, request.Charge = s.principal, r.load, &r.charge
-	request.OnPlan, request.Target = s.current.OnPlan, &s.current.Database
+	request.Principal = s.principal
+	request.Load = r.load
+	request.Charge = &r.charge
+	request.OnPlan = s.current.OnPlan
+	request.Target = &s.current.Database
 	return s.during(func(ctx context.Context) error {
 		summary, err := s.evaluate(s.current.Trace(ctx), r, request, bookmarks)
 		s.current.Rows = int64(summary.Rows)
@@ -80,14 +88,16 @@ func (s *session) admit(request *statement.Request) (leave func(), err error) {
 	if leave, err = s.current.Enter(); err != nil {
 		return nil, err
 	}
-	if request.Since = s.current.Started; s.tx != nil && s.tx.prepaid {
+	request.Since = s.current.Started
+	if s.tx != nil && s.tx.prepaid {
 		s.tx.prepaid = false
 		s.current.Prepaid()
 	} else if request.Since, err = s.passRate(s.tx.turn(), request.Timeout); err != nil {
 		leave()
 		return nil, err
 	}
-	if request.ArrivedMs = request.Since.UnixMilli(); s.tx != nil {
+	request.ArrivedMs = request.Since.UnixMilli()
+	if s.tx != nil {
 		request.Timeout = s.tx.left()
 	}
 	return leave, nil

@@ -171,7 +171,8 @@ func (r *result) appendStatuses(dst []byte) []byte {
 	}
 	dst = appendField(appendField(packstream.AppendMapSize(dst, 2), "gql_status", status), "status_description", text)
 	for _, n := range notifications {
-		f, kind := &fields{}, neostatus.KindOf(n)
+		f := &fields{}
+		kind := neostatus.KindOf(n)
 		f.text("gql_status", kind.Status)
 		f.text("status_description", kind.Text+n.Description)
 		f.text("description", n.Description)

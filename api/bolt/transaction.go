@@ -59,7 +59,8 @@ func (s *session) begin(f []value.Value) error {
 	if err != nil {
 		return err
 	}
-	s.current.Parent, s.current.Operation = lifecycle.TraceParentFromMetadata(options.metadata), "BEGIN"
+	s.current.Parent = lifecycle.TraceParentFromMetadata(options.metadata)
+	s.current.Operation = "BEGIN"
 	s.current.Trace(s.context)
 	if err := s.renew(); err != nil {
 		return err
@@ -89,7 +90,8 @@ func (s *session) begin(f []value.Value) error {
 	opened := &explicitTx{database: s.named(options.database), metadata: options.metadata, filter: options.filter.over(s.filter), prepaid: true, epoch: s.epoch}
 	idle := tx.MaxIdle
 	if options.timeout > 0 { // the locks of a silent client end with that time
-		opened.ends, idle = began.Add(options.timeout), min(idle, options.timeout)
+		opened.ends = began.Add(options.timeout)
+		idle = min(idle, options.timeout)
 	}
 	err = s.during(func(ctx context.Context) (err error) {
 		opened.held, err = service.Transactions().Hold(ctx, s.principal, transaction.TxSpec{
@@ -124,7 +126,8 @@ func (s *session) commit([]value.Value) error {
 		done, err = ending.held.Commit(s.current.Trace(s.patience)) // a client that goes away does not end a commit that has begun
 		return err
 	})
-	if s.usage.active = true; err != nil && s.patience.Err() != nil {
+	s.usage.active = true
+	if err != nil && s.patience.Err() != nil {
 		return errCommitAbandoned
 	} else if err != nil {
 		s.tx = ending // so that fail sees whether it has committed batches

@@ -80,11 +80,13 @@ func (s *session) connect(to tenancy.Location, credential string) (moved tenancy
 	s.countTraffic() // the owner counts from now on
 	u := &upstream{link: l, at: to, reusable: answer.Reusable, out: &outbox{conn: l.conn}, answers: make(chan []byte, upstreamAhead), closed: make(chan struct{})}
 	client := s.conn
-	u.memory, u.passed = service.Retain(to.Tenant, func() { go client.Close() }), make(chan struct{}, 1)
+	u.memory = service.Retain(to.Tenant, func() { go client.Close() })
+	u.passed = make(chan struct{}, 1)
 	if answer.Heartbeats {
 		u.heartbeats.tick = func() { u.out.live(0) }
 	}
-	s.upstream, s.principal = u, tenancy.Principal{}
+	s.upstream = u
+	s.principal = tenancy.Principal{}
 	go u.read()
 	return moved, nil
 }
@@ -134,10 +136,12 @@ func (u *upstream) read() {
 		if _, u.err = io.ReadFull(u.reader, head[:]); u.err != nil {
 			return
 		}
-		at, size := len(body), int(binary.BigEndian.Uint16(head[:]))
+		at := len(body)
+		size := int(binary.BigEndian.Uint16(head[:]))
 		if large := at+size > largeAnswerBytes; size > 0 && (large || counted) {
 			reserved := 0
-			if counted = large; large {
+			counted = large
+			if large {
 				reserved = 2 * (at + size) // while it grows, its old copy is there too
 			}
 			if u.err = u.memory.Reserve(int64(reserved)); u.err != nil {
@@ -160,7 +164,8 @@ func (u *upstream) read() {
 			return
 		}
 		waits := len(body) > largeAnswerBytes && body[1] == tagRecord
-		if body = nil; waits {
+		body = nil
+		if waits {
 			select {
 			case <-u.passed:
 			case <-u.closed:
@@ -189,7 +194,8 @@ func (s *session) relay(m message) (again bool, err error) {
 	u, tag := s.upstream, m.tag()
 	if !u.ahead {
 		if u.ended() || tag == tagCommit && u.confirmTx(s.patience) != nil {
-			if s.dropUpstream(); u.inTx || tag == tagPull || tag == tagDiscard {
+			s.dropUpstream()
+			if u.inTx || tag == tagPull || tag == tagDiscard {
 				return false, s.lost(u, 0)
 			}
 			return true, nil
@@ -214,7 +220,8 @@ func (s *session) relay(m message) (again bool, err error) {
 		return err
 	})
 	if err != nil {
-		if s.dropUpstream(); err == errUpstreamLost {
+		s.dropUpstream()
+		if err == errUpstreamLost {
 			err = s.lost(u, tag)
 		}
 		return false, err
@@ -247,7 +254,8 @@ func (s *session) sendUpstream(m message) {
 			u.first.note(m.body)
 		}
 		if next, waiting := s.in.ready(); waiting {
-			if u.ahead = next.tag() == tagPull && next.err == nil && next.refused == nil; u.ahead {
+			u.ahead = next.tag() == tagPull && next.err == nil && next.refused == nil
+			if u.ahead {
 				_ = u.out.add(next.body)
 			}
 			s.in.giveBack(next)

@@ -57,7 +57,9 @@ func (list versions) handshake(in io.Reader, out io.Writer) (version, error) {
 		if [4]byte(offers[:4]) == manifestOffer {
 			return list.sendManifest(in, out)
 		}
-		before, minor, major := offers[1], offers[2], offers[3]
+		before := offers[1]
+		minor := offers[2]
+		major := offers[3]
 		for step := 0; step <= int(min(before, minor)); step++ {
 			v := version{major, minor - byte(step)}
 			if list.has(v) {

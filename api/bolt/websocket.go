@@ -53,7 +53,8 @@ func (l *oneConnection) Accept() (conn net.Conn, err error) {
 	err = errors.New("there is one connection only")
 	l.once.Do(func() {
 		l.closed = make(chan struct{})
-		conn, err = &tellingConn{Conn: l.conn, closed: sync.OnceFunc(func() { close(l.closed) })}, nil
+		conn = &tellingConn{Conn: l.conn, closed: sync.OnceFunc(func() { close(l.closed) })}
+		err = nil
 	})
 	if err != nil {
 		<-l.closed

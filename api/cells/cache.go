@@ -58,13 +58,15 @@ func (c *cache) get(name Name, maxAge time.Duration) (at tenancy.Location, due b
 	defer c.mu.Unlock()
 	if !name.Tenant.IsZero() {
 		location, ok := c.locations.get(name.Tenant)
-		if due = ok && time.Since(location.asked) > maxAge; due {
+		due = ok && time.Since(location.asked) > maxAge
+		if due {
 			c.locations.put(name.Tenant, dated[tenancy.Location]{location.value, time.Now()})
 		}
 		return location.value, due
 	}
 	tenant, ok := c.tenants.get(route)
-	if due = ok && time.Since(tenant.asked) > maxAge; due {
+	due = ok && time.Since(tenant.asked) > maxAge
+	if due {
 		c.tenants.put(route, dated[tenancy.ID]{tenant.value, time.Now()})
 	}
 	location, _ := c.locations.get(tenant.value)

@@ -40,7 +40,8 @@ type room struct {
 func (r *rooms) forget() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.since, r.cells = time.Now(), nil
+	r.since = time.Now()
+	r.cells = nil
 }
 
 func (r *rooms) note(id tenancy.CellID, report *Report) {
@@ -50,10 +51,13 @@ func (r *rooms) note(id tenancy.CellID, report *Report) {
 		r.cells = map[tenancy.CellID]*room{}
 	}
 	one := cmp.Or(r.cells[id], &room{})
-	if one.report, one.heard = report, time.Now(); time.Since(one.placed) > expectFor {
+	one.report = report
+	one.heard = time.Now()
+	if time.Since(one.placed) > expectFor {
 		one.expected = 0
 	}
-	one.expected, r.cells[id] = max(one.expected, report.Tenants), one
+	one.expected = max(one.expected, report.Tenants)
+	r.cells[id] = one
 }
 
 func (r *rooms) last(id tenancy.CellID) (*Report, time.Duration) {
@@ -158,7 +162,8 @@ func (c *chooser) choose(w wish) (tenancy.CellID, error) {
 	allowed := false
 	for i := range c.open {
 		if one := &c.open[i]; w.allows(one.Cell) {
-			if allowed = true; one.room != nil && (best == nil || one.freeBytes > best.freeBytes) {
+			allowed = true
+			if one.room != nil && (best == nil || one.freeBytes > best.freeBytes) {
 				best = one
 			}
 		}
@@ -169,7 +174,8 @@ func (c *chooser) choose(w wish) (tenancy.CellID, error) {
 	best.freeBytes -= tenantBytes
 	c.rooms.mu.Lock()
 	defer c.rooms.mu.Unlock()
-	best.room.expected, best.room.placed = best.room.expected+1, time.Now()
+	best.room.expected++
+	best.room.placed = time.Now()
 	return best.ID, nil
 }
 

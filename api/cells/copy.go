@@ -145,7 +145,8 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 	a.sent[i] = pinned.Graph.Meta()
 	pieces := graph.NewCopy(pinned.Graph, graph.DraftLimits{MaxOperations: pieceOperations, MaxBytes: pieceBytes}, ctx.Err)
 	for {
-		began, before := time.Now(), pieces.Made()
+		began := time.Now()
+		before := pieces.Made()
 		changes, err := pieces.Next()
 		if err != nil || changes.Count == 0 {
 			return err
@@ -166,7 +167,8 @@ func (a *attempt) copyDatabase(ctx context.Context, i int) error {
 // copyEvents sends the events that a database had when it was copied. The tap has the later ones. If some are trimmed meanwhile, the
 // target drops those before them.
 func (a *attempt) copyEvents(ctx context.Context, i int) error {
-	source, at := a.sent[i].Capture, fsm.Place{Tenant: a.to.Tenant, Database: a.databases[i].Number}
+	source := a.sent[i].Capture
+	at := fsm.Place{Tenant: a.to.Tenant, Database: a.databases[i].Number}
 	if source.Mode == graph.CaptureOff && a.Machine.Feed().Lists(at) { // the target must list it too, for readers who do not know that it has stopped
 		changes, ended := graph.EmptyEventCopy(cmp.Or(source, graph.Capture{First: 1, End: graph.Cursor{Number: 1}}))
 		return send(ctx, a, write, piece{a.to, i, a.sent[i].Digest, a.sent[i].Digest, []graph.Changes{changes}, &ended.End})
@@ -241,7 +243,8 @@ func (a *attempt) sendChanges(ctx context.Context) error {
 	if residence, _ := a.Machine.Registry().Residence(a.to.Tenant); residence.Move != a.to.Epoch || residence.Target == 0 {
 		return tenancy.ErrStep
 	}
-	registry, ofRestore := a.Machine.Registry(), func(s fsm.DatabaseSet) bool { return !s.Copy }
+	registry := a.Machine.Registry()
+	ofRestore := func(s fsm.DatabaseSet) bool { return !s.Copy }
 	if !slices.Equal(movingDatabases(registry, a.to.Tenant), a.databases) || slices.ContainsFunc(registry.DatabaseSets(a.to.Tenant), ofRestore) {
 		return apierror.New(apierror.Conflict, "The tenant's databases were created, dropped or restored during the copy")
 	}
@@ -264,13 +267,17 @@ func (a *attempt) sendWrites(ctx context.Context, i int, writes []fsm.TappedWrit
 		return w.After.Stamp.Term < copied.Term || w.After.Stamp.Term == copied.Term && w.After.Stamp.Sequence <= copied.Sequence
 	})
 	for len(writes) > 0 {
-		p, after := piece{Attempt: a.to, Database: i, Before: a.sent[i].Digest}, a.sent[i]
+		p := piece{Attempt: a.to, Database: i, Before: a.sent[i].Digest}
+		after := a.sent[i]
 		for operations, size, alone := 0, 0, false; len(writes) > 0 && !alone && operations < batchOperations && size < batchBytes; {
-			if alone = writes[0].After.SchemaVersion != after.SchemaVersion; alone && len(p.Changes) > 0 {
+			alone = writes[0].After.SchemaVersion != after.SchemaVersion
+			if alone && len(p.Changes) > 0 {
 				break
 			}
 			for _, part := range writes[0].Parts {
-				p.Changes, operations, size = append(p.Changes, part), operations+part.Count, size+len(part.Ops)
+				p.Changes = append(p.Changes, part)
+				operations += part.Count
+				size += len(part.Ops)
 			}
 			after, writes = writes[0].After, writes[1:]
 		}

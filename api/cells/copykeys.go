@@ -36,7 +36,8 @@ func (a *attempt) sendKeys(ctx context.Context, all []tenancy.KeyRecord) error {
 func changedKeys(sent, current []tenancy.KeyRecord, nowMs int64) (changed []tenancy.KeyRecord) {
 	for _, key := range sent {
 		for len(current) > 0 && current[0].ID < key.ID {
-			changed, current = append(changed, current[0]), current[1:]
+			changed = append(changed, current[0])
+			current = current[1:]
 		}
 		if len(current) == 0 || current[0].ID != key.ID {
 			changed = append(changed, key.Revoked(nowMs))

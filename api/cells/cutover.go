@@ -63,7 +63,9 @@ func (a *attempt) seal(ctx context.Context, finals []ledger.Final) error {
 	if err := a.sendChanges(ctx); err != nil {
 		return err
 	}
-	id, registry, hub := a.to.Tenant, a.Machine.Registry(), a.Machine.Hub()
+	id := a.to.Tenant
+	registry := a.Machine.Registry()
+	hub := a.Machine.Hub()
 	h, err := a.movable(id)
 	if err != nil {
 		return err
@@ -114,7 +116,8 @@ func (a *attempt) stateOf(registry *fsm.Registry, number tenancy.DatabaseID, exp
 	}
 	for _, set := range registry.DatabaseSets(a.to.Tenant) {
 		if set.Copy && set.Members[0].Number == number {
-			state.ReplacedAtMs, state.ExpiresAtMs = set.AsOfMs, set.ExpiresAtMs
+			state.ReplacedAtMs = set.AsOfMs
+			state.ExpiresAtMs = set.ExpiresAtMs
 		}
 	}
 	return state
@@ -123,7 +126,9 @@ func (a *attempt) stateOf(registry *fsm.Registry, number tenancy.DatabaseID, exp
 // recordUsage puts into the ledger what the nodes have spent and not yet reported. The tenant takes that usage along, so a
 // report that came after its return would count it twice. The units count as outstanding too, until the nodes' own reports.
 func (a *attempt) recordUsage(ctx context.Context, finals []ledger.Final) error {
-	id, view, tick := a.to.Tenant, a.Machine.Ledger(), &ledger.Tick{}
+	id := a.to.Tenant
+	view := a.Machine.Ledger()
+	tick := &ledger.Tick{}
 	for _, f := range finals {
 		node, known := view.Cluster().NodeByID(f.Node)
 		if known && view.Book(id).LeaseOf(node.Number, f.Incarnation, f.Period).Spent != f.Spent {

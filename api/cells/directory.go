@@ -109,7 +109,8 @@ func (d *directory) registered(registry *fsm.Registry, name Name) (tenancy.ID, e
 
 // find returns the location of a name, or zero. A tenant that was lost with a removed cell keeps its names, and is found there.
 func (d *directory) find(name Name) (tenancy.Location, error) {
-	registry, id := d.machine.Registry(), name.Tenant
+	registry := d.machine.Registry()
+	id := name.Tenant
 	var err error
 	if id.IsZero() {
 		id, err = d.registered(registry, name)
@@ -145,7 +146,8 @@ func (d *directory) locate(ctx context.Context, _ tenancy.CellID, names []Name) 
 	if undecided != nil && undecided != errIncomplete {
 		return nil, undecided
 	}
-	found, strong := make([]tenancy.Location, len(names)), false
+	found := make([]tenancy.Location, len(names))
+	strong := false
 	for i := 0; i < len(names); i++ {
 		var err error
 		if found[i], err = d.find(names[i]); err != nil {
@@ -176,7 +178,9 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 		return nil, err
 	}
 	defer release()
-	found, chooser, c := make([]tenancy.Location, len(newcomers)), d.rooms.chooser(cells), &command.PlaceTenants{}
+	found := make([]tenancy.Location, len(newcomers))
+	chooser := d.rooms.chooser(cells)
+	c := &command.PlaceTenants{}
 	var positions []int
 	for i, n := range newcomers {
 		var routes []tenancy.Route
@@ -195,7 +199,8 @@ func (d *directory) place(ctx context.Context, _ tenancy.CellID, newcomers []New
 		if err != nil {
 			return nil, err
 		}
-		c.Placements, positions = append(c.Placements, command.NewPlacement{Cell: cell, Routes: routes}), append(positions, i)
+		c.Placements = append(c.Placements, command.NewPlacement{Cell: cell, Routes: routes})
+		positions = append(positions, i)
 	}
 	if len(positions) == 0 {
 		return found, nil

@@ -64,8 +64,10 @@ func (a *Admin) checkDrain(ctx context.Context, s *Status) error {
 	if s.State == tenancy.CellDraining || s.Silent() || slices.ContainsFunc(targets, (*Status).Silent) {
 		return nil
 	}
-	first, all := targets[0], len(targets)
-	if targets = slices.DeleteFunc(targets, func(t *Status) bool { return t.Report.Level < s.Report.Level }); len(targets) == 0 {
+	first := targets[0]
+	all := len(targets)
+	targets = slices.DeleteFunc(targets, func(t *Status) bool { return t.Report.Level < s.Report.Level })
+	if len(targets) == 0 {
 		if o, err := askRoom.call(ctx, a.links, first.ID, claim{}); err == nil && o.Level >= s.Report.Level { // raised since its report
 			return nil
 		}
@@ -134,7 +136,8 @@ func (d *drain) undo(ctx context.Context) {
 	for _, id := range d.open {
 		_ = d.cancel(ctx, id) // a move that is still open is canceled at the next look
 	}
-	d.queue, d.visited = nil, time.Time{}
+	d.queue = nil
+	d.visited = time.Time{}
 	clear(d.failed)
 	d.jobs.unblock(func(tenancy.ID) bool { return true })
 }
@@ -160,7 +163,8 @@ func (d *drain) next(ctx context.Context) {
 		return
 	}
 	id := d.queue[0]
-	d.queue, d.visited = d.queue[1:], time.Now()
+	d.queue = d.queue[1:]
+	d.visited = time.Now()
 	err := d.begin(ctx, id)
 	if _, owned := d.Machine.Holding(id); err != nil && owned {
 		d.jobs.block(id, reasonOf(err))

@@ -149,12 +149,14 @@ func (d *directory) holdings(_ context.Context, from tenancy.CellID, after uint6
 	}
 	scanned := 0
 	err = d.machine.Directory().Scan(after, func(p *fsm.Placement) bool {
-		if scanned++; p.Cell == from && p.HasData() {
+		scanned++
+		if p.Cell == from && p.HasData() {
 			page.Tenants = append(page.Tenants, placementOf(p))
 		} else if p.Cell == from && p.Deleted() {
 			page.Deleted = append(page.Deleted, p.Location)
 		}
-		page.Last, page.More = p.Tenant.Number(), scanned == holdingsScanned
+		page.Last = p.Tenant.Number()
+		page.More = scanned == holdingsScanned
 		return !page.More
 	})
 	return page, err

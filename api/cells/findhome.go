@@ -60,7 +60,8 @@ func (m *member) serveReminder(ctx context.Context, from tenancy.CellID, r remin
 		return none, nil
 	}
 	home := *known
-	home.Addresses, home.Revision = r.Home.Addresses, r.Home.Revision
+	home.Addresses = r.Home.Addresses
+	home.Revision = r.Home.Revision
 	if _, err := m.propose(ctx, &command.SetCells{Cells: []tenancy.Cell{home}}); err != nil {
 		return none, err
 	}

@@ -63,7 +63,8 @@ func (m *mover) findTarget(ctx context.Context, cells []Status, id tenancy.ID, l
 	if self < 0 {
 		return nil, errNoCells
 	}
-	w, asked := wish{required: label, from: &cells[self].Cell}, 0
+	w := wish{required: label, from: &cells[self].Cell}
+	asked := 0
 	targets := w.targets(cells)
 	behind := func(s *Status) uint32 { // a report may be out of date, so such a cell is still asked, but last
 		if s.Report == nil {
@@ -75,7 +76,8 @@ func (m *mover) findTarget(ctx context.Context, cells []Status, id tenancy.ID, l
 	for _, s := range targets {
 		refused := s.checkReady()
 		if refused == nil {
-			if asked++; asked > maxAsked {
+			asked++
+			if asked > maxAsked {
 				break
 			}
 			if refused = m.checkFit(ctx, s, &h, 0); refused == nil {

@@ -105,7 +105,9 @@ func (c *Courier) Run(ctx context.Context) {
 		if err != nil && !c.failing && ctx.Err() == nil && !c.Machine.RemovedMember(c.Node.Self().ID) {
 			c.Logger.Warn("the audit records are not handed over yet", "error", err)
 		}
-		if c.failing, pause = err != nil, courierLookEvery; c.to == toMembers && err == nil {
+		c.failing = err != nil
+		pause = courierLookEvery
+		if c.to == toMembers && err == nil {
 			pause = sendEvery
 		}
 	}
@@ -119,8 +121,10 @@ func (c *Courier) round(ctx context.Context) error {
 		to, deliver = toHome, c.deliverHome
 	}
 	if to != c.to {
-		c.to, c.progress = to, map[string]receipt{}
-		if c.settled.Store(0); to != nowhere { // so no chain is empty
+		c.to = to
+		c.progress = map[string]receipt{}
+		c.settled.Store(0)
+		if to != nowhere { // so no chain is empty
 			c.Record(audit.Record{Function: "audit.handover", Outcome: audit.OK, Rows: -1})
 		}
 	}
@@ -147,18 +151,21 @@ func (c *Courier) send(ctx context.Context, chain audit.Chain, deliver func(cont
 		p := parcel{Heir: r.Heir, Piece: audit.Piece{NodeID: chain.NodeID}}
 		var err error
 		if r.Heir != "" {
-			if p.Piece, _, err = chain.Piece(r.Next); len(p.Piece.Lines) == 0 {
+			p.Piece, _, err = chain.Piece(r.Next)
+			if len(p.Piece.Lines) == 0 {
 				return c.giveUp(chain, errors.Join(errors.New("they cannot be read"), err))
 			}
 		}
 		calling, cancel := context.WithTimeout(ctx, courierPieceTimeout)
 		r, err = deliver(calling, p)
 		cancel()
-		if c.progress[chain.NodeID] = r; err != nil {
+		c.progress[chain.NodeID] = r
+		if err != nil {
 			return err
 		}
 		if r.Heir == "" {
-			if refusals++; p.Heir == "" || refusals > maxRefusals {
+			refusals++
+			if p.Heir == "" || refusals > maxRefusals {
 				return c.giveUp(chain, errors.New("no node can take them"))
 			}
 		}
@@ -188,7 +195,8 @@ func (c *Courier) flush(ctx context.Context) (flushed, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, flushPatience)
 	defer cancel()
-	head, reply := c.Log.Head(), make(chan error, 1)
+	head := c.Log.Head()
+	reply := make(chan error, 1)
 	f := flushed{Head: command.AuditHead{NodeID: c.Node.Self().ID, Seq: head.Seq}}
 	_, _ = hex.Decode(f.Head.Hash[:], []byte(head.Hash)) // the log has written it
 	select {
@@ -217,7 +225,8 @@ func (c *Courier) flushCell(ctx context.Context) AuditState {
 	answers, _ := members.Everyone(ctx, c.Node, methodFlush, nil, c.flush)
 	state := AuditState{Heads: slices.Clone(c.Machine.AuditHeads())}
 	for _, a := range answers {
-		if state.Pending = state.Pending || !a.Done; a.Head.Seq > 0 {
+		state.Pending = state.Pending || !a.Done
+		if a.Head.Seq > 0 {
 			state.Heads = append(slices.DeleteFunc(state.Heads, func(h command.AuditHead) bool { return h.NodeID == a.Head.NodeID }), a.Head)
 		}
 	}

@@ -82,7 +82,8 @@ func (s *Service) SearchAudit(ctx context.Context, request Message) (answers map
 func (s *Service) askAudit(ctx context.Context, cells []tenancy.CellID, request Message) (answers map[string]Message, missing []string) {
 	var calls sync.WaitGroup
 	var mu sync.Mutex
-	l, answers := s.Admin.links, map[string]Message{}
+	l := s.Admin.links
+	answers = map[string]Message{}
 	for _, cell := range cells {
 		calls.Go(func() {
 			answer, err := readAudit.call(ctx, l, cell, request)
@@ -132,7 +133,8 @@ func (s *Service) Drained() bool {
 // inheritAudit precedes the removal of a cell. It records the heads of the cell's audit logs at the home, whose pages then name
 // what has not arrived. A cell that cannot say gets one head under its name.
 func (a *Admin) inheritAudit(ctx context.Context, s *Status, force bool) error {
-	state, err := AuditState{}, errors.New("it does not report")
+	state := AuditState{}
+	err := errors.New("it does not report")
 	if !s.Silent() {
 		state, err = flushAudit.call(ctx, a.links, s.ID, struct{}{})
 	}

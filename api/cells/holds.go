@@ -28,7 +28,8 @@ type hold struct {
 func newHolds() *holds {
 	h := &holds{}
 	for i := range h.shards {
-		h.shards[i].running, h.shards[i].held = map[tenancy.ID]int{}, map[tenancy.ID]*hold{}
+		h.shards[i].running = map[tenancy.ID]int{}
+		h.shards[i].held = map[tenancy.ID]*hold{}
 	}
 	return h
 }
@@ -51,7 +52,8 @@ func (h *holds) leave(id tenancy.ID) {
 	s := h.shard(id)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.running[id]--; s.running[id] == 0 {
+	s.running[id]--
+	if s.running[id] == 0 {
 		delete(s.running, id)
 	}
 }

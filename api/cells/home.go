@@ -166,7 +166,8 @@ func (h *home) serveHeartbeat(ctx context.Context, from tenancy.CellID, r Report
 	}
 	if cell, _ := cells.Cell(from); cell.State != tenancy.CellRemoved {
 		operators := registry.KeysOf(tenancy.ID{})
-		if n.Operators = hashOf(operators); n.Operators != r.Operators {
+		n.Operators = hashOf(operators)
+		if n.Operators != r.Operators {
 			update.Operators = operators
 		}
 	}
@@ -202,7 +203,8 @@ func (h *home) noteNodes(ctx context.Context, from tenancy.CellID, r *Report) er
 		if len(r.Addresses) > 0 {
 			cell.Addresses = r.Addresses
 		}
-		if cell.RemovedNodes = r.RemovedNodes; from == tenancy.HomeCell {
+		cell.RemovedNodes = r.RemovedNodes
+		if from == tenancy.HomeCell {
 			cell.ClusterID, cell.Authority = h.Machine.ClusterID(), h.Node.Identity().Authority()
 		}
 		same := cell.ClusterID == known.ClusterID && slices.Equal(cell.Addresses, known.Addresses) && slices.Equal(cell.RemovedNodes, known.RemovedNodes)

@@ -32,7 +32,8 @@ func (p *Placer) ScreenKeys(ctx context.Context, change *hivehub.Change) error {
 			keys = append(keys, tenancy.KeyRecord{ID: change.Keys[i].KeyID})
 		}
 	}
-	ended, err := []tenancy.KeyRecord(nil), errHomeAway
+	ended := []tenancy.KeyRecord(nil)
+	err := errHomeAway
 	if !p.member.away.Load() {
 		ended, err = p.member.endedSince(ctx, keys)
 	}
@@ -44,10 +45,12 @@ func (p *Placer) ScreenKeys(ctx context.Context, change *hivehub.Change) error {
 		rows = slices.DeleteFunc(rows, func(row hivehub.KeyRow) bool { return isNew(&row) && p.mayHaveBeenElsewhere(registry, &row) })
 	}
 	withheld := len(change.Keys) - len(rows)
-	if change.Keys = rows; withheld == 0 {
+	change.Keys = rows
+	if withheld == 0 {
 		return nil
 	}
-	change.KeysMove, change.PulledAt = nil, time.Time{}
+	change.KeysMove = nil
+	change.PulledAt = time.Time{}
 	return fmt.Errorf("ask the home whether %d keys were revoked: %w", withheld, err)
 }
 

@@ -60,7 +60,8 @@ func (m *member) servePresence(ctx context.Context, _ tenancy.CellID, q presence
 // the tenant must answer; others are asked if they report, since a restored home may have forgotten a move.
 func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Standing) (served tenancy.ID, _ error) {
 	cells := i.home.statuses()
-	answers, errs := make([]presence, len(cells)), make([]error, len(cells))
+	answers := make([]presence, len(cells))
+	errs := make([]error, len(cells))
 	var calls errgroup.Group
 	calls.SetLimit(cellsTogether)
 	for k, cell := range cells {

@@ -86,7 +86,9 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 	case q.SameTenant && served:
 		return plan, apierror.New(apierror.AlreadyExists, "The file's tenant exists here as %s: --replace gives it the file's data, and --name makes a copy", original.Tenant)
 	case q.SameTenant:
-		plan.Tenant, plan.Known, plan.Lost = original.Tenant, original.State != fsm.StateUnknown, original.Exists()
+		plan.Tenant = original.Tenant
+		plan.Known = original.State != fsm.StateUnknown
+		plan.Lost = original.Exists()
 		record, err := i.Machine.Directory().Record(original.Tenant)
 		if err != nil {
 			return plan, err
@@ -104,12 +106,14 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 	if plan.Cell, err = i.chooseCell(&q, from, a, original); err != nil {
 		return plan, err
 	}
-	a.Account.ID, a.Cell = plan.Tenant, plan.Cell
+	a.Account.ID = plan.Tenant
+	a.Cell = plan.Cell
 	amended, err := i.Machine.Directory().CheckAdmission(a)
 	if err != nil {
 		return plan, err
 	}
-	if plan.Name = amended.Account.Name; q.Grant && plan.Tenant.IsZero() {
+	plan.Name = amended.Account.Name
+	if q.Grant && plan.Tenant.IsZero() {
 		plan.Tenant, err = i.grantID(ctx, &q, file, plan.Issued)
 	}
 	return plan, err
@@ -170,7 +174,8 @@ func (i *Importer) findOriginal(ctx context.Context, file *tenancy.Account, q *i
 // lookUp finds a tenant by its identity. One that was lost before the service knew identities must be named by the operator. If such a
 // tenant was deleted, nothing shows whose its id was, so no import gets that id.
 func (i *Importer) lookUp(file *tenancy.Account, q *importQuestion) (fsm.Standing, error) {
-	directory, source := i.Machine.Directory(), &q.Source
+	directory := i.Machine.Directory()
+	source := &q.Source
 	s, err := directory.Find(file)
 	if err != nil || !source.SameTenant || !source.Into.IsZero() && source.Into == s.Tenant {
 		return s, err
@@ -258,7 +263,8 @@ func (i *Importer) chooseCell(q *importQuestion, from tenancy.CellID, a *command
 		return from, nil
 	}
 	if at := slices.IndexFunc(cells.All(), func(c *tenancy.Cell) bool { return c.ClusterID == q.ClusterID }); !known && at >= 0 {
-		former, known = cells.All()[at], true
+		former = cells.All()[at]
+		known = true
 	}
 	special := known && q.Label == "" && (former.Dedicated || len(former.Labels) > 0)
 	for _, s := range i.home.statuses() {
@@ -272,7 +278,8 @@ func (i *Importer) chooseCell(q *importQuestion, from tenancy.CellID, a *command
 	w := wish{required: q.Label, preferred: preferredBy(a.Account.UserID, a.Account.Plan)}
 	switch {
 	case special && former.State == tenancy.CellOpen:
-		w.required, w.only = former.Name, former.ID
+		w.required = former.Name
+		w.only = former.ID
 	case special:
 		w.from = former
 	}

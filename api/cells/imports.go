@@ -167,7 +167,8 @@ func (i *Importer) Check(ctx context.Context, source Source, a command.Admission
 func (i *Importer) Begin(ctx context.Context, source Source, a command.Admission, g Grant, restore command.PrepareRestore) (tenancy.ID, fsm.Result, error) {
 	if g.Tenant.IsZero() {
 		plan, err := i.ask(ctx, importQuestion{Source: source, Fixed: true, Grant: true}, &a)
-		if g.Tenant = plan.Tenant; err != nil {
+		g.Tenant = plan.Tenant
+		if err != nil {
 			return g.Tenant, fsm.Result{}, err
 		}
 	}

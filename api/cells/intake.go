@@ -90,7 +90,8 @@ func (in *intake) claim(wanted claim) (othersBytes uint64) {
 			othersBytes += c.Bytes
 		}
 	}
-	if wanted.at = time.Now(); wanted.Epoch != 0 {
+	wanted.at = time.Now()
+	if wanted.Epoch != 0 {
 		in.claims[wanted.Tenant] = wanted
 	}
 	return othersBytes

@@ -163,7 +163,8 @@ func sortTenants(ids []tenancy.ID) []tenancy.ID {
 
 // reportMoves adds to a cell's report what it has yet to move, and what keeps it from that.
 func (c *Config) reportMoves(r *Report) {
-	if r.Retained = c.Machine.Hub().Retained(); c.draining() {
+	r.Retained = c.Machine.Hub().Retained()
+	if c.draining() {
 		r.Tenants += r.Retained // so a home of any release waits for them
 	}
 	if ids := c.jobs.hindered(); len(ids) > 0 {

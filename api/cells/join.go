@@ -132,7 +132,8 @@ func (a *Admin) Invite(ctx context.Context, i Invitation) (Token, error) {
 	if err != nil {
 		return Token{}, err
 	}
-	h, expires := a.home, time.Now().Add(invitationLife)
+	h := a.home
+	expires := time.Now().Add(invitationLife)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	maps.DeleteFunc(h.invitations, func(_ [sha256.Size]byte, old invitation) bool {
@@ -303,19 +304,25 @@ func (h *home) recordFor(i *invitation, app *application) (cell tenancy.Cell, fr
 		return cell, false, apierror.New(apierror.Conflict, "The cluster is not cell %s", i.Name)
 	case app.Was.Self != 0: // it joined after the backup of a restored home
 		if r := app.Record; r != nil && len(i.Labels) == 0 && !i.Dedicated {
-			cell.Labels, cell.Dedicated, cell.CapacityBytes = r.Labels, r.Dedicated, cmp.Or(i.CapacityBytes, r.CapacityBytes)
+			cell.Labels = r.Labels
+			cell.Dedicated = r.Dedicated
+			cell.CapacityBytes = cmp.Or(i.CapacityBytes, r.CapacityBytes)
 		}
 	case len(all) == tenancy.MaxCells:
 		return cell, false, apierror.New(apierror.Conflict, "A service can have had %d cells", tenancy.MaxCells)
 	default:
 		// Each history has numbers of its own: a restored home may not know all cells.
-		cell.ID, fresh = max(all[len(all)-1].ID, tenancy.CellID(h.Machine.Epoch())*tenancy.MaxCells)+1, true
+		cell.ID = max(all[len(all)-1].ID, tenancy.CellID(h.Machine.Epoch())*tenancy.MaxCells) + 1
+		fresh = true
 	}
 	if slices.ContainsFunc(all, func(c *tenancy.Cell) bool {
 		return c.ClusterID == app.ClusterID && c.ID != cell.ID && c.State != tenancy.CellRemoved
 	}) {
 		return cell, false, apierror.New(apierror.Conflict, "The cluster has joined under another name")
 	}
-	cell.ClusterID, cell.Authority, cell.Addresses, cell.RemovedNodes = app.ClusterID, app.Authority, app.Report.Addresses, app.Report.RemovedNodes
+	cell.ClusterID = app.ClusterID
+	cell.Authority = app.Authority
+	cell.Addresses = app.Report.Addresses
+	cell.RemovedNodes = app.Report.RemovedNodes
 	return cell, fresh, nil
 }

@@ -75,7 +75,8 @@ func (m *member) beat(ctx context.Context) {
 			continue
 		}
 		n, err := m.sync(ctx)
-		if m.away.Store(err != nil); err == nil {
+		m.away.Store(err != nil)
+		if err == nil {
 			err = m.catchUpWith(ctx, n, &sent)
 		} else {
 			err = errors.Join(err, m.fenceIfReplaced(ctx))
@@ -105,7 +106,10 @@ func (m *member) sync(ctx context.Context) (news, error) {
 	if report.DiskBytes == 0 { // there was no survey yet
 		report = m.describe(m.Node.Members(ctx))
 	}
-	report.Revision, report.Operators, report.Generation, report.Unconfirmed = cells.Revision, m.operators, cells.Generation, cells.Unconfirmed
+	report.Revision = cells.Revision
+	report.Operators = m.operators
+	report.Generation = cells.Generation
+	report.Unconfirmed = cells.Unconfirmed
 	report.Tenants, report.Moving = registry.TenantCount(), len(cells.Moving())
 	report.Lost, report.LostCount = cells.Lost(namedTenants)
 	report.Diverged, report.DivergedCount = cells.Diverged(namedTenants)
@@ -152,7 +156,8 @@ func (m *member) applyNews(ctx context.Context, n news) error {
 	if err := m.applyKeys(ctx, &command.SetCells{Cells: m.withoutRevived(update.Cells), Revision: update.Revision, Operators: update.Operators}); err != nil {
 		return err
 	}
-	if m.operators = n.Operators; len(update.Operators) > 0 {
+	m.operators = n.Operators
+	if len(update.Operators) > 0 {
 		m.homeKeys = update.Operators
 	}
 	return nil

@@ -133,7 +133,8 @@ func (m *mover) attempt(ctx context.Context, id tenancy.ID) {
 			return
 		}
 		a.logStep("begun")
-		if epoch, err = a.to.Epoch, a.run(ctx); err == nil {
+		epoch, err = a.to.Epoch, a.run(ctx)
+		if err == nil {
 			return
 		}
 	}
@@ -169,7 +170,8 @@ func (m *mover) prepare(ctx context.Context, j *job, residence tenancy.Ownership
 			return a, err
 		}
 		j.freeSlot()
-		if j.enter(stageWaiting, reasonOf(err)); !pause(ctx, beatEvery, nil) {
+		j.enter(stageWaiting, reasonOf(err))
+		if !pause(ctx, beatEvery, nil) {
 			return nil, ctx.Err()
 		}
 	}
@@ -200,7 +202,8 @@ func (m *mover) rollBack(ctx context.Context, id tenancy.ID, epoch uint64, cause
 
 // settle deletes a departed tenant's copy once the target serves it, the home knows that, and its last reads have ended.
 func (m *mover) settle(ctx context.Context, id tenancy.ID) {
-	to, began := m.Machine.Registry().Location(id), time.Now()
+	to := m.Machine.Registry().Location(id)
+	began := time.Now()
 	departed := func() bool {
 		residence, _ := m.Machine.Registry().Residence(id)
 		return residence.Phase == tenancy.PhaseDeparted && residence.Epoch == to.Epoch

@@ -110,7 +110,8 @@ func (a *Admin) Whereabouts(ctx context.Context, registry *fsm.Registry, id tena
 
 func (c *Config) whereabouts(registry *fsm.Registry, id tenancy.ID) MoveStatus {
 	w := MoveStatus{Tenant: id, Cell: c.nameOf(registry.Location(id).Cell)}
-	if w.Ownership, _ = registry.Residence(id); w.Target != 0 {
+	w.Ownership, _ = registry.Residence(id)
+	if w.Target != 0 {
 		w.TargetName = c.nameOf(w.Target)
 	}
 	return w
@@ -125,7 +126,8 @@ func (a *Admin) Moves(ctx context.Context) ([]MoveStatus, error) {
 }
 
 func (m *mover) list(_ context.Context, _ tenancy.CellID, only tenancy.ID) (list []MoveStatus, _ error) {
-	registry, ids := m.Machine.Registry(), []tenancy.ID{only}
+	registry := m.Machine.Registry()
+	ids := []tenancy.ID{only}
 	if only.IsZero() {
 		ids = registry.Cells().Moving()
 		ids = append(ids, slices.DeleteFunc(m.jobs.hindered(), func(id tenancy.ID) bool {

@@ -91,7 +91,8 @@ func (n *nodes) hold(ctx context.Context, id tenancy.ID) bool {
 func (n *nodes) awaitBatches(ctx context.Context, id tenancy.ID, bar bool) (oldest time.Duration, busy bool) {
 	outcomes, _ := n.all(ctx, batchesPoll+nodeTimeout, order{Kind: orderAwaitBatches, Tenant: id, Bar: bar})
 	for _, o := range outcomes {
-		oldest, busy = max(oldest, o.Oldest), busy || o.Busy
+		oldest = max(oldest, o.Oldest)
+		busy = busy || o.Busy
 	}
 	return oldest, busy
 }

@@ -245,7 +245,8 @@ func (l *Link) Dial(ctx context.Context, id tenancy.CellID, purpose LinkPurpose)
 func (l *Link) dial(ctx context.Context, cell *tenancy.Cell, purpose LinkPurpose) (conn net.Conn, err error) {
 	err = errors.New("it has no address")
 	for _, address := range l.inOrder(cell.Addresses) {
-		if conn, err = l.open(ctx, cell, address, purpose); purpose != joining {
+		conn, err = l.open(ctx, cell, address, purpose)
+		if purpose != joining {
 			conn = l.watch(cell.ID, address, conn)
 		}
 		if err == nil {

@@ -126,7 +126,8 @@ func (r *remote) run(ctx context.Context) {
 			r.link.avoid(r.address)
 			r.link.closeIdle()
 		default:
-			if r.link.avoid(r.address); time.Since(failingSince) >= abandonAfter-openTimeout {
+			r.link.avoid(r.address)
+			if time.Since(failingSince) >= abandonAfter-openTimeout {
 				r.abandon()
 			}
 		}
@@ -143,7 +144,8 @@ func (r *remote) probe(ctx context.Context) (err error) {
 			r.hear()
 			return nil
 		}
-		if r.closeProber(); errors.Is(err, os.ErrDeadlineExceeded) { // otherwise the node may only have closed an idle connection
+		r.closeProber()
+		if errors.Is(err, os.ErrDeadlineExceeded) { // otherwise the node may only have closed an idle connection
 			return err
 		}
 	}

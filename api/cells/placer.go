@@ -105,7 +105,8 @@ func (p *Placer) placeUser(ctx context.Context, userID string, name Name) (tenan
 	if err != nil {
 		return tenancy.Location{}, err
 	}
-	at, user := found[0], Newcomer{User: userID}
+	at := found[0]
+	user := Newcomer{User: userID}
 	if at.Cell == 0 {
 		if p.placesByPlan() {
 			if user.Plan, err = p.Hub().PlanOf(ctx, userID); err != nil {
@@ -130,13 +131,15 @@ func (p *Placer) placesByPlan() bool {
 
 // Place implements hivehub.Placer. It runs on the leader.
 func (p *Placer) Place(ctx context.Context, users []hivehub.UserRow) []hivehub.Host {
-	hosts, registry := make([]hivehub.Host, len(users)), p.Machine.Registry()
+	hosts := make([]hivehub.Host, len(users))
+	registry := p.Machine.Registry()
 	if !registry.Cells().Member() && !p.AwaitJoin {
 		return hosts
 	}
 	var unknown []int
 	for i, user := range users {
-		if hosts[i] = p.hostOf(registry, user); hosts[i] == hivehub.HostNone {
+		hosts[i] = p.hostOf(registry, user)
+		if hosts[i] == hivehub.HostNone {
 			unknown = append(unknown, i)
 		}
 	}
@@ -192,7 +195,8 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 	var theirs []int
 	for k, i := range positions {
 		if found[k].Cell == 0 && users[i].Status != "" {
-			newcomers, theirs = append(newcomers, Newcomer{User: users[i].UserID, Plan: users[i].Plan}), append(theirs, k)
+			newcomers = append(newcomers, Newcomer{User: users[i].UserID, Plan: users[i].Plan})
+			theirs = append(theirs, k)
 		}
 	}
 	if len(newcomers) > 0 {
@@ -204,7 +208,8 @@ func (p *Placer) placeAll(ctx context.Context, users []hivehub.UserRow, position
 			found[k] = placed[n]
 		}
 	}
-	note, registry := &command.NoteDirectory{}, p.Machine.Registry()
+	note := &command.NoteDirectory{}
+	registry := p.Machine.Registry()
 	var reserved []userTenant
 	for k, i := range positions {
 		residence, known := registry.Residence(found[k].Tenant)

@@ -53,7 +53,8 @@ func (a *Admin) SharePlans(ctx context.Context) (usage []plans.Usage, missing []
 		return nil, nil
 	}
 	others := slices.DeleteFunc(cells.All(), func(c *tenancy.Cell) bool { return c.ID == cells.Self || c.State == tenancy.CellRemoved })
-	answers, errs := make([]cellPlans, len(others)), make([]error, len(others))
+	answers := make([]cellPlans, len(others))
+	errs := make([]error, len(others))
 	var calls errgroup.Group
 	calls.SetLimit(parallelExchanges)
 	for i, cell := range others {
@@ -64,7 +65,8 @@ func (a *Admin) SharePlans(ctx context.Context) (usage []plans.Usage, missing []
 	}
 	_ = calls.Wait() // errs has the errors
 	for i, cell := range others {
-		if usage = append(usage, answers[i].Usage); errs[i] != nil {
+		usage = append(usage, answers[i].Usage)
+		if errs[i] != nil {
 			missing = append(missing, cell.Name)
 		}
 	}

@@ -62,7 +62,8 @@ func (m *member) publishSome(ctx context.Context) (more bool) {
 		return false
 	}
 	defer m.publishing.leave()
-	b, done := m.newBatch(), &command.NoteDirectory{}
+	b := m.newBatch()
+	done := &command.NoteDirectory{}
 	for mark := range b.registry.Cells().Unpublished() {
 		if more = b.full(); more {
 			break
@@ -119,7 +120,8 @@ func (m *member) republish(ctx context.Context, ids ...tenancy.ID) error {
 func (m *member) publishEach(ctx context.Context, ids []tenancy.ID, complete bool) error {
 	b := m.newBatch()
 	for _, id := range ids {
-		if b.add(id); b.full() {
+		b.add(id)
+		if b.full() {
 			if err := b.send(ctx, m.links, complete); err != nil {
 				return err
 			}
@@ -160,7 +162,9 @@ func (m *member) revisionMs() int64 {
 
 func (m *member) newBatch() *batch {
 	b := &batch{revisionMs: m.revisionMs(), settledMs: m.Machine.Time().SettledMs, directory: m.Machine.Directory()}
-	b.registry, b.NextTenant, b.Facts = m.Machine.Registry(), m.Machine.NextTenant(), &command.Facts{}
+	b.registry = m.Machine.Registry()
+	b.NextTenant = m.Machine.NextTenant()
+	b.Facts = &command.Facts{}
 	// A restored cell knows only what its backup knew. Whatever it has published in that millisecond or later is newer.
 	if b.registry.Cells().Unconfirmed {
 		b.revisionMs = max(1, m.Machine.History().RevisionMs-1)
@@ -169,7 +173,8 @@ func (m *member) newBatch() *batch {
 }
 
 func (b *batch) add(id tenancy.ID) {
-	p, facts := b.registry.Publication(id, b.revisionMs), b.registry.Facts(id, b.settledMs)
+	p := b.registry.Publication(id, b.revisionMs)
+	facts := b.registry.Facts(id, b.settledMs)
 	cells := b.registry.Cells()
 	lost := cells.LostAt(id)
 	if lost > p.Epoch {
@@ -179,11 +184,13 @@ func (b *batch) add(id tenancy.ID) {
 		copied, err := b.directory.Copied(id)
 		b.err = cmp.Or(b.err, err)
 		if copied.Epoch > p.Epoch || lost != 0 && copied.Epoch == lost {
-			p, facts.Name = copied.Publication, copied.Name
+			p = copied.Publication
+			facts.Name = copied.Name
 		}
 	}
 	b.NextTenant = max(b.NextTenant, id.Number()+1)
-	b.Publications, b.Facts.Tenants = append(b.Publications, p), append(b.Facts.Tenants, facts)
+	b.Publications = append(b.Publications, p)
+	b.Facts.Tenants = append(b.Facts.Tenants, facts)
 	b.routes += len(p.Routes) + len(facts.Revoked)
 }
 

@@ -24,12 +24,14 @@ func (a *attempt) hold(ctx context.Context) (since time.Time, err error) {
 			return since, err
 		}
 		a.job.enter(stageSwitching, "")
-		if since = time.Now(); a.nodes.hold(ctx, a.to.Tenant) || tries >= maxHolds {
+		since = time.Now()
+		if a.nodes.hold(ctx, a.to.Tenant) || tries >= maxHolds {
 			if _, busy := a.nodes.awaitBatches(ctx, a.to.Tenant, true); !busy { // one may have begun before the hold
 				return since, nil
 			}
 		}
-		if a.nodes.release(ctx, a.to.Tenant); !pause(ctx, holdAgainAfter, nil) {
+		a.nodes.release(ctx, a.to.Tenant)
+		if !pause(ctx, holdAgainAfter, nil) {
 			return since, ctx.Err()
 		}
 	}

@@ -49,7 +49,8 @@ func (m *member) compareAll(ctx context.Context, findLost bool) (err error) {
 		held = append(held, tenancy.Location{Tenant: id})
 	}
 	for id, residence := range m.Machine.Registry().Residences() {
-		if all = append(all, id); residence.Phase != tenancy.PhaseGone {
+		all = append(all, id)
+		if residence.Phase != tenancy.PhaseGone {
 			held = append(held, tenancy.Location{Tenant: id})
 		}
 	}
@@ -129,7 +130,8 @@ func (m *member) compare(ctx context.Context, tenants []tenancy.Location) (outda
 		if tenants[i].Epoch > p.At.Epoch {
 			p.At = tenants[i]
 		}
-		if err = cmp.Or(err, m.correct(ctx, id, p)); m.cells().Unconfirmed {
+		err = cmp.Or(err, m.correct(ctx, id, p))
+		if m.cells().Unconfirmed {
 			err = cmp.Or(err, m.unfence(ctx, id))
 		}
 		_, owned := m.Machine.Holding(id)
@@ -145,7 +147,8 @@ func (m *member) describeCopy(id tenancy.ID) ownCopy {
 	routes := registry.Publication(id, 0).Routes
 	c := ownCopy{Tenant: id, Routes: len(routes), Keys: sumOfKeys(routes), Revoked: len(registry.Facts(id, m.Machine.Time().SettledMs).Revoked)}
 	if h, owned := m.Machine.Holding(id); owned {
-		c.User, c.Name = h.Account.UserID, h.Account.Name
+		c.User = h.Account.UserID
+		c.Name = h.Account.Name
 	} else if account, exists := registry.Account(id); exists { // a copy that was arriving may turn out to be the tenant
 		c.Name = account.Name
 	}
@@ -153,7 +156,8 @@ func (m *member) describeCopy(id tenancy.ID) ownCopy {
 }
 
 func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err error) {
-	registry, history := m.Machine.Registry(), m.Machine.History()
+	registry := m.Machine.Registry()
+	history := m.Machine.History()
 	cells := registry.Cells()
 	lost := cells.LostAt(id)
 	_, recreated := registry.Account(id)
@@ -213,15 +217,18 @@ func (m *member) correct(ctx context.Context, id tenancy.ID, p placement) (err e
 			m.Logger.Warn("a restored tenant was deleted since the backup, so this copy is fenced", "tenant", id)
 		}
 	case vacate:
-		step.Kind, step.Epoch = tenancy.StepDiverge, c.Epoch
+		step.Kind = tenancy.StepDiverge
+		step.Epoch = c.Epoch
 		if err = m.newStep(ctx, id, step); err == nil { // a restored directory may lack the stay that another cell has remembered
 			err = m.markIfLost(ctx, p)
 		}
 	case purge:
 		_, err = m.step(ctx, id, tenancy.Step{Kind: tenancy.StepPurge, Epoch: c.Move})
 	case diverge:
-		if step.Kind = tenancy.StepDiverge; p.At.Epoch <= c.Epoch {
-			step.Epoch, step.Cell = c.Epoch, c.self
+		step.Kind = tenancy.StepDiverge
+		if p.At.Epoch <= c.Epoch {
+			step.Epoch = c.Epoch
+			step.Cell = c.self
 		}
 		if err = m.newStep(ctx, id, step); err == nil {
 			m.Logger.Warn("another cell serves this tenant or its user, so this copy is fenced", "tenant", id)
@@ -276,7 +283,8 @@ func (m *member) discardIncomplete(ctx context.Context, id tenancy.ID, deleted b
 
 // markIfLost marks a tenant that the directory has in this cell, unless the cell has it, or has passed it on.
 func (m *member) markIfLost(ctx context.Context, p placement) error {
-	registry, at := m.Machine.Registry(), p.At
+	registry := m.Machine.Registry()
+	at := p.At
 	if residence, _ := registry.Residence(at.Tenant); !residence.Phase.Left() || max(residence.Epoch, registry.Cells().LostAt(at.Tenant)) >= at.Epoch {
 		return nil
 	}

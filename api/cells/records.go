@@ -91,14 +91,16 @@ func (l *links) sendRecords(ctx context.Context, to tenancy.CellID, ids []tenanc
 	if l.Machine.FeatureLevel() < command.LevelIdentities {
 		return nil, answer, nil
 	}
-	c, size := &command.MergeRecords{Current: !l.cells().Unconfirmed}, 0
+	c := &command.MergeRecords{Current: !l.cells().Unconfirmed}
+	size := 0
 	for _, id := range ids[:min(len(ids), command.MaxPlacements)] {
 		record, err := l.Machine.Directory().Record(id)
 		if err != nil {
 			return nil, answer, err
 		}
 		c.Records = append(c.Records, record)
-		if size += sizeOf(&record); size >= recordBytesTogether {
+		size += sizeOf(&record)
+		if size >= recordBytesTogether {
 			break
 		}
 	}
@@ -141,7 +143,9 @@ func (l *links) settleRecords(ctx context.Context, sent []tenancy.Record, answer
 	if err != nil {
 		return err
 	}
-	c, rest, directory := &command.MergeRecords{Settle: true}, news.Records, l.Machine.Directory()
+	c := &command.MergeRecords{Settle: true}
+	rest := news.Records
+	directory := l.Machine.Directory()
 	for _, record := range sent {
 		unstored := record
 		unstored.Keys = nil // the registry has them

@@ -47,10 +47,12 @@ func (h *home) recall(ctx context.Context, from tenancy.CellID, records []tenanc
 	defer h.changing.leave()
 	cells := h.cells()
 	caller, _ := cells.Cell(from)
-	c, removed := &command.SetCells{Cells: []tenancy.Cell{*caller}}, map[tenancy.CellID]bool{}
+	c := &command.SetCells{Cells: []tenancy.Cell{*caller}}
+	removed := map[tenancy.CellID]bool{}
 	for _, cell := range records { // by number, so a name is freed before it is used again
 		own, known := cells.Cell(cell.ID)
-		if removed[cell.ID] = cell.State == tenancy.CellRemoved; known && (!removed[cell.ID] || own.State == tenancy.CellRemoved) {
+		removed[cell.ID] = cell.State == tenancy.CellRemoved
+		if known && (!removed[cell.ID] || own.State == tenancy.CellRemoved) {
 			continue
 		}
 		if !removed[cell.ID] {

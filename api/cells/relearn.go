@@ -37,7 +37,8 @@ func (d *directory) records(_ context.Context, from tenancy.CellID, ids []tenanc
 	if err := d.checkFor(from, len(ids)); err != nil {
 		return nil, err
 	}
-	directory, routes := d.machine.Directory(), 0
+	directory := d.machine.Directory()
+	routes := 0
 	for _, id := range ids {
 		p, err := directory.Placement(id)
 		if err != nil {
@@ -55,7 +56,8 @@ func (d *directory) records(_ context.Context, from tenancy.CellID, ids []tenanc
 			return nil, err
 		}
 		list = append(list, one)
-		if routes += len(p.Routes); routes >= routesTogether {
+		routes += len(p.Routes)
+		if routes >= routesTogether {
 			break
 		}
 	}

@@ -65,7 +65,8 @@ func (m *member) endedSince(ctx context.Context, keys []tenancy.KeyRecord) (ende
 		for i, key := range some {
 			question[i] = backedKeyOf(&key)
 			if m.level.Load() >= command.LevelIdentities {
-				question[i].ID, question[i].Tenant = key.ID, key.Tenant
+				question[i].ID = key.ID
+				question[i].Tenant = key.Tenant
 			}
 		}
 		positions, err := revoked.call(ctx, m.links, tenancy.HomeCell, question)

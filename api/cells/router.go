@@ -224,7 +224,8 @@ func (r *Router) decide(registry *fsm.Registry, at tenancy.Location, request *Re
 	case newer, cells.Unconfirmed:
 		return Pass{}, nil, false
 	case residence.Phase.Serves():
-		if hold = r.holds.enter(at.Tenant, request.Urgent); hold != nil {
+		hold = r.holds.enter(at.Tenant, request.Urgent)
+		if hold != nil {
 			return Pass{}, hold, false
 		}
 		if now := r.Machine.Registry(); now != registry && now.CheckServed(at.Tenant) != nil { // the fence has replaced the hold

@@ -24,12 +24,15 @@ var errNotDuration = errors.New("the string is not a duration")
 
 // String returns the duration in ISO 8601.
 func (d Duration) String() string {
-	seconds, nanos := d.Seconds+int64(d.Nanos/nanosPerSecond), d.Nanos%nanosPerSecond
+	seconds := d.Seconds + int64(d.Nanos/nanosPerSecond)
+	nanos := d.Nanos % nanosPerSecond
 	switch { // give both the same sign
 	case seconds < 0 && nanos > 0:
-		seconds, nanos = seconds+1, nanos-nanosPerSecond
+		seconds++
+		nanos -= nanosPerSecond
 	case seconds > 0 && nanos < 0:
-		seconds, nanos = seconds-1, nanos+nanosPerSecond
+		seconds--
+		nanos += nanosPerSecond
 	}
 	text := strconv.FormatInt(seconds, 10)
 	if nanos < 0 && seconds == 0 {
@@ -59,7 +62,8 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	}
 	*d = Duration{Months: 12*parts[0] + parts[1], Days: parts[2], Seconds: 3600*parts[3] + 60*parts[4] + parts[5], Nanos: nanosOf(match[7])}
 	if d.Nanos != 0 && strings.HasPrefix(match[6], "-") {
-		d.Seconds, d.Nanos = d.Seconds-1, nanosPerSecond-d.Nanos
+		d.Seconds--
+		d.Nanos = nanosPerSecond - d.Nanos
 	}
 	return nil
 }

@@ -53,7 +53,8 @@ func WithTimeout(timeout time.Duration) QueryOption {
 func WithIdempotencyKey(key string) QueryOption {
 	return func(o *queryOptions) {
 		if key != "" {
-			o.idempotencyKey, o.ownKey = key, true
+			o.idempotencyKey = key
+			o.ownKey = true
 		}
 	}
 }
@@ -107,7 +108,8 @@ func sendQuery[T any](ctx context.Context, request Request, send func(context.Co
 	if !request.mayDropKey(err) {
 		return result, err
 	}
-	request.IdempotencyKey, request.optionalKey = "", false
+	request.IdempotencyKey = ""
+	request.optionalKey = false
 	return send(ctx, request)
 }
 

@@ -48,7 +48,8 @@ type retrier struct {
 // wait pauses after a failed round and returns nil if another should follow. Otherwise it returns the error to report. It
 // does not begin a pause that would end after the retry time or the context's deadline.
 func (r *retrier) wait(ctx context.Context, c *Client, failure error) error {
-	if r.failures++; r.failures == 1 {
+	r.failures++
+	if r.failures == 1 {
 		r.deadline = time.Now().Add(c.maxRetryTime)
 		if deadline, ok := ctx.Deadline(); ok && deadline.Before(r.deadline) {
 			r.deadline = deadline

@@ -131,7 +131,9 @@ func (r *Rows) end(err error) {
 	if r.onEnd != nil {
 		err = r.onEnd(err)
 	}
-	r.body, r.record, r.err = nil, Record{}, err
+	r.body = nil
+	r.record = Record{}
+	r.err = err
 }
 
 // Record returns the current record. It stays valid after the next call of Next.

@@ -64,8 +64,11 @@ func parseTemporal(format *regexp.Regexp, name, text string, target *time.Time) 
 	if offset != 0 || group("zone") != "" {
 		location = time.FixedZone(group("zone"), offset)
 	}
-	month, day := time.Month(number("month", 1)), number("day", 1)
-	hour, minute, second := number("hour", 0), number("minute", 0), number("second", 0)
+	month := time.Month(number("month", 1))
+	day := number("day", 1)
+	hour := number("hour", 0)
+	minute := number("minute", 0)
+	second := number("second", 0)
 	t := time.Date(number("year", 0), month, day, hour, minute, second, nanosOf(group("fraction")), location)
 	if t.Month() != month || t.Day() != day || t.Hour() != hour || t.Minute() != minute { // time.Date has normalized it
 		return fmt.Errorf("the string is not a valid %s", name)

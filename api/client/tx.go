@@ -122,7 +122,8 @@ func (tx *Tx) observe(err error) error {
 		return tx.aborted
 	}
 	if ErrorCode(err) == types.CodeConflict {
-		tx.aborted, tx.retryable = err, true
+		tx.aborted = err
+		tx.retryable = true
 	}
 	return err
 }

@@ -64,7 +64,8 @@ func (e *Engine) writeInBatches(ctx context.Context, r *statement.Run, term uint
 		return statement.Summary{}, b.after(r.EndCause(ctx, err))
 	}
 	result := rows.Result()
-	result.Summary, result.Index = summary, b.index
+	result.Summary = summary
+	result.Index = b.index
 	delivered, err := e.deliver(r, result, sink)
 	if err != nil {
 		return statement.Summary{}, b.after(err)
@@ -86,7 +87,8 @@ func (b *batches) Commit(write func(d *graph.Draft) error) (name string, g *grap
 	if err != nil {
 		return name, nil, b.failed(err)
 	}
-	b.count, b.index = b.count+1, result.Index
+	b.count++
+	b.index = result.Index
 	place := b.run.Place()
 	newest, err := b.engine.machine.Pin(context.WithoutCancel(b.ctx), place.Tenant, place.Database) // it is in memory
 	if err != nil {

@@ -12,7 +12,8 @@ import (
 // anyway. A driver shares its bookmarks among all its sessions, so those of other tenants, of earlier histories and of Neo4j are
 // passed over. Errors are *apierror.Error.
 func (e *Engine) NewestBookmark(tenant tenancy.ID, texts []string) (string, error) {
-	newest, at := "", bookmark.Position{}
+	newest := ""
+	at := bookmark.Position{}
 	for _, text := range texts {
 		position, err := e.consistency.OpenBookmark(tenant, text)
 		if err != nil && (bookmark.WellFormed(text) || isOfNeo4j(text)) {

@@ -67,10 +67,12 @@ func (e *Engine) cypher(outer context.Context, in statement.Input, sink statemen
 	} else {
 		summary, err = e.read(ctx, r, sink)
 		if enough, ok := errors.AsType[*statement.EnoughError](err); ok { // the leader served the read, and its summary was not received
-			summary, err = statement.Summary{Consistency: r.Consistency(), Node: e.node.Self().Name, Leader: e.leader.Name(), Rows: enough.Rows}, nil
+			summary = statement.Summary{Consistency: r.Consistency(), Node: e.node.Self().Name, Leader: e.leader.Name(), Rows: enough.Rows}
+			err = nil
 		}
 	}
-	if r.Count(&summary, err); err != nil {
+	r.Count(&summary, err)
+	if err != nil {
 		return statement.Summary{}, r.EndCause(ctx, err)
 	}
 	e.gate.CountWork(request.Principal, summary.Rows, summary.Compute)

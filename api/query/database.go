@@ -78,8 +78,10 @@ func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *c
 	if err != nil {
 		return statement.Summary{}, err
 	}
-	in.Database, in.Function = command.Name, tenancy.PermissionDatabaseWrite
-	in.Query, in.Parameters = "CALL "+cypher.SetCaptureProcedure+"('"+command.Capture.String()+"')", nil
+	in.Database = command.Name
+	in.Function = tenancy.PermissionDatabaseWrite
+	in.Query = "CALL " + cypher.SetCaptureProcedure + "('" + command.Capture.String() + "')"
+	in.Parameters = nil
 	summary := statement.Summary{Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: statement.Strong}
 	if !in.CheckOnly {
 		summary, err = e.cypher(ctx, in, sink)

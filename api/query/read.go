@@ -129,7 +129,9 @@ func (e *Engine) evaluate(ctx context.Context, r *statement.Run, index uint64, s
 		return statement.Summary{}, err
 	}
 	summary.Rows, summary.Compute = done.Rows, r.Running.TakeTime()
-	summary.Stats, summary.Notifications, summary.Plan = done.Stats, done.Notifications, done.Plan
+	summary.Stats = done.Stats
+	summary.Notifications = done.Notifications
+	summary.Plan = done.Plan
 	summary.Bookmark = e.consistency.Bookmark(r.Input.Principal.Tenant(), max(index, pinned.Index))
 	summary.Leader = e.leader.Name()
 	if rows.AllFrom(pinned.Graph) { // the ids in a picture of the schema are not those of the database

@@ -49,7 +49,8 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	if err != nil {
 		return statement.Summary{}, err
 	}
-	load, since := e.running.Load(ctx, running.RequestOf(principal)), time.Now()
+	load := e.running.Load(ctx, running.RequestOf(principal))
+	since := time.Now()
 	defer load.Release()
 	forward.MarkSends(sink, load.AwaitClient)
 	parameters, err := forward.DecodeParameters(remote.Parameters, load)

@@ -24,7 +24,8 @@ func wantsNDJSON(accept []string) bool {
 	for _, header := range accept {
 		for part := range strings.SplitSeq(header, ",") {
 			media, parameters, _ := strings.Cut(part, ";")
-			media, quality := strings.TrimSpace(media), qualityOf(parameters)
+			media = strings.TrimSpace(media)
+			quality := qualityOf(parameters)
 			ndjson.consider(media, mediaNDJSON, quality)
 			json.consider(media, mediaJSON, quality)
 		}

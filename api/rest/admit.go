@@ -80,8 +80,11 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		requestID := requestIDOf(c.Request())
 		named := [...]string{requestID, s.nodeName, "no-store"} // one allocation for three headers
 		header := c.Response().Header()
-		header[headerRequestID], header[headerNode], header[echo.HeaderCacheControl] = named[0:1:1], named[1:2:2], named[2:3:3]
-		request, credential := s.service.Pipeline().Begin(lifecycle.HTTP, requestID), ""
+		header[headerRequestID] = named[0:1:1]
+		header[headerNode] = named[1:2:2]
+		header[echo.HeaderCacheControl] = named[2:3:3]
+		request := s.service.Pipeline().Begin(lifecycle.HTTP, requestID)
+		credential := ""
 		request.Parent = lifecycle.TraceParentFromHeader(c.Request().Header)
 		c.Set(keyLifecycle, &request)
 		defer func() { s.finish(c, &request, credential) }()

@@ -73,7 +73,8 @@ func (s *Server) agents(c *call) error {
 	recorded := lifecycleOf(c.echo)
 	text, err := c.text()
 	recorded.Parent = cmp.Or(parentInMessage(text), recorded.Parent)
-	if c.load.Yield(); err != nil {
+	c.load.Yield()
+	if err != nil {
 		return err
 	}
 	report := api.ToolReport{Charge: &c.charge, Rows: -1}
@@ -88,7 +89,9 @@ func (s *Server) agents(c *call) error {
 	} else if err != nil {
 		return apierror.New(apierror.BadRequest, "%s", err)
 	}
-	recorded.Rows, recorded.Err, recorded.Database = report.Rows, report.Refused, report.Database
+	recorded.Rows = report.Rows
+	recorded.Err = report.Refused
+	recorded.Database = report.Database
 	return nil
 }
 

@@ -30,7 +30,9 @@ func auditRowOf(e *audit.Entry, chained bool) types.Audit {
 		row.Rows = &e.Rows
 	}
 	if chained {
-		row.Seq, row.Prev, row.Hash = e.Seq, e.Prev, e.Hash
+		row.Seq = e.Seq
+		row.Prev = e.Prev
+		row.Hash = e.Hash
 	}
 	return row
 }

@@ -88,7 +88,8 @@ type waitingRequests struct {
 func (w *waitingRequests) take(id tenancy.ID) (release func(), err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	most, share := w.most.Load(), maxWaitingOfTenant
+	most := w.most.Load()
+	share := maxWaitingOfTenant
 	if !id.IsZero() { // few tenants must not take all places of a node that is short of descriptors
 		share = max(1, int(most)*maxWaitingOfTenant/maxWaiting)
 	}
@@ -104,7 +105,8 @@ func (w *waitingRequests) take(id tenancy.ID) (release func(), err error) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.count--
-		if w.byTenant[id]--; w.byTenant[id] == 0 {
+		w.byTenant[id]--
+		if w.byTenant[id] == 0 {
 			delete(w.byTenant, id)
 		}
 	}, nil

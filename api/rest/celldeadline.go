@@ -33,7 +33,8 @@ func (p *proxied) roundTrip(to tenancy.Location, out *http.Request) (*http.Respo
 	var connected atomic.Bool
 	timeout := p.timeout()
 	ctx, cancel := context.WithCancelCause(out.Context()) // it ends with the client's request
-	stop, waits := p.server.service.Pipeline().Stopping(), p.route().waits
+	stop := p.server.service.Pipeline().Stopping()
+	waits := p.route().waits
 	until := stop.Patience()
 	if waits {
 		until = stop.Begun()

@@ -64,7 +64,8 @@ func parseLocation(text string) (l tenancy.Location) {
 
 // serveCells serves the requests that other cells forward, as if their clients had sent them.
 func (s *Server) serveCells(w http.ResponseWriter, r *http.Request) {
-	if r.RemoteAddr = r.Header.Get(headerClient); r.Header.Get(headerTLS) != "" {
+	r.RemoteAddr = r.Header.Get(headerClient)
+	if r.Header.Get(headerTLS) != "" {
 		r.TLS = &tls.ConnectionState{}
 	}
 	s.echo.ServeHTTP(w, r)
@@ -110,7 +111,8 @@ func (s *Server) newProxied(c echo.Context, byGateway bool, body []byte) *proxie
 	if byGateway {
 		p.header.Set(headerGateway, "1")
 	}
-	if p.streamed = body == nil && (r.ContentLength < 0 || r.ContentLength > maxBufferedBody); p.streamed {
+	p.streamed = body == nil && (r.ContentLength < 0 || r.ContentLength > maxBufferedBody)
+	if p.streamed {
 		p.header.Set("Expect", "100-continue")
 	}
 	return p
@@ -128,7 +130,8 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 	}
 	defer release()
 	conn := trackedConnOf(out.Context())
-	if conn.UsedBy(to.Tenant, time.Now()); !conn.Keep() {
+	conn.UsedBy(to.Tenant, time.Now())
+	if !conn.Keep() {
 		return moved, errConnectionClosed
 	}
 	response, err := p.roundTrip(to, out)
@@ -137,7 +140,8 @@ func (p *proxied) forward(to tenancy.Location) (moved tenancy.Location, err erro
 		return moved, err
 	}
 	defer response.Body.Close()
-	if moved = parseLocation(response.Header.Get(headerMovedTo)); moved.Cell != 0 && !p.touched.Load() {
+	moved = parseLocation(response.Header.Get(headerMovedTo))
+	if moved.Cell != 0 && !p.touched.Load() {
 		return moved, nil
 	}
 	defer p.ended.Store(true)
@@ -198,16 +202,19 @@ func (p *proxied) request(to tenancy.Location) (*http.Request, error) {
 	switch {
 	case p.streamed:
 		_ = p.control.EnableFullDuplex() // HTTP/2 always is
-		out.Body, out.ContentLength = io.NopCloser(p), in.ContentLength
+		out.Body = io.NopCloser(p)
+		out.ContentLength = in.ContentLength
 	case len(p.body) > 0:
-		out.Body, out.ContentLength = io.NopCloser(bytes.NewReader(p.body)), int64(len(p.body))
+		out.Body = io.NopCloser(bytes.NewReader(p.body))
+		out.ContentLength = int64(len(p.body))
 	}
 	return out, nil
 }
 
 // Read reads a large body from the client.
 func (p *proxied) Read(into []byte) (int, error) {
-	if p.touched.Store(true); p.ended.Load() {
+	p.touched.Store(true)
+	if p.ended.Load() {
 		return 0, http.ErrBodyReadAfterClose
 	}
 	_ = p.control.SetReadDeadline(time.Now().Add(proxyStepTimeout))

@@ -29,7 +29,8 @@ func (s *Server) routeCaller(c echo.Context, credential string, byGateway bool) 
 		request.Name.User, request.Vouched = users[0], true
 	}
 	if cells.CellOf(r.Context()) != 0 {
-		if request.Sent = parseLocation(r.Header.Get(headerSentTo)); request.Sent.Tenant.IsZero() {
+		request.Sent = parseLocation(r.Header.Get(headerSentTo))
+		if request.Sent.Tenant.IsZero() {
 			return cells.Pass{}, nil
 		}
 	}
@@ -64,7 +65,8 @@ func (s *Server) routeOperator(r route, c *call) (pass cells.Pass, err error) {
 	if err != nil || !s.cells.Active() || to.Cell == 0 && name == (cells.Name{}) {
 		return pass, err
 	}
-	request, proxied := cells.Request{Name: name, Operator: true, Urgent: strings.HasSuffix(r.path, "/move")}, s.newProxied(c.echo, false, append([]byte{}, c.body...))
+	request := cells.Request{Name: name, Operator: true, Urgent: strings.HasSuffix(r.path, "/move")}
+	proxied := s.newProxied(c.echo, false, append([]byte{}, c.body...))
 	if to.Cell != 0 {
 		return s.cells.RouteTo(c.context, to, request, proxied.forward)
 	}

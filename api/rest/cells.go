@@ -27,10 +27,18 @@ func cellRowOf(s cells.Status, self tenancy.CellID) types.Cell {
 	}
 	row.Condition, row.Next = s.Condition()
 	if r := s.Report; r != nil {
-		row.Lost, row.Diverged = r.LostCount, r.DivergedCount
-		row.StoredBytes, row.Tenants, row.Moving, row.Unreported = r.StoredBytes, r.Tenants, r.Moving, r.Unreported
-		row.Retained, row.Blocked, row.Obstacle = r.Retained, r.Blocked, r.Obstacle
-		row.Version, row.FeatureLevel, row.Current = r.Version, r.Level, r.Revision >= s.Revision
+		row.Lost = r.LostCount
+		row.Diverged = r.DivergedCount
+		row.StoredBytes = r.StoredBytes
+		row.Tenants = r.Tenants
+		row.Moving = r.Moving
+		row.Unreported = r.Unreported
+		row.Retained = r.Retained
+		row.Blocked = r.Blocked
+		row.Obstacle = r.Obstacle
+		row.Version = r.Version
+		row.FeatureLevel = r.Level
+		row.Current = r.Revision >= s.Revision
 	}
 	return row
 }
@@ -98,7 +106,9 @@ func (h cellHandlers) join(c *call) error {
 		return err
 	}
 	row := cellRowOf(status, status.ID)
-	row.Condition, row.Next, lifecycleOf(c.echo).Object = cells.ConditionUnknown, "", status.Name
+	row.Condition = cells.ConditionUnknown
+	row.Next = ""
+	lifecycleOf(c.echo).Object = status.Name
 	return c.answer(http.StatusOK, row)
 }
 

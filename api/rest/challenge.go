@@ -22,7 +22,8 @@ func (s *Server) challenge(c echo.Context, refused *apierror.Error) string {
 	case refused.Code == apierror.InvalidToken:
 		code = oauth.InvalidToken
 	case errors.Is(refused, oauth.ErrNoPermission), refused.Function != "" && oauth.IsKeyID(lifecycleOf(c).Principal.KeyID()):
-		code, settings.Scopes = oauth.InsufficientScope, oauth.ScopesFor(settings, refused.Function)
+		code = oauth.InsufficientScope
+		settings.Scopes = oauth.ScopesFor(settings, refused.Function)
 	default:
 		return ""
 	}

@@ -34,8 +34,12 @@ func progressRowOf(p *retention.Progress) *types.Progress {
 		return nil
 	}
 	row := &types.Progress{SilenceMs: p.Silence.Milliseconds(), EntriesPerSecond: int64(p.EntriesPerSecond), BytesPerSecond: int64(p.BytesPerSecond)}
-	row.SnapshotBytes, row.SentBytes, row.LogBytes = p.Backlog.SnapshotBytes, p.Backlog.SentBytes, p.Backlog.LogBytes
-	row.CaughtUpInMs, row.SlowsWrites, row.MissingBytes = p.Backlog.Left.Milliseconds(), p.Backlog.Slowing, p.MissingBytes
+	row.SnapshotBytes = p.Backlog.SnapshotBytes
+	row.SentBytes = p.Backlog.SentBytes
+	row.LogBytes = p.Backlog.LogBytes
+	row.CaughtUpInMs = p.Backlog.Left.Milliseconds()
+	row.SlowsWrites = p.Backlog.Slowing
+	row.MissingBytes = p.MissingBytes
 	if p.Left >= 0 {
 		row.LeftMs = new(p.Left.Milliseconds())
 	}
@@ -86,7 +90,8 @@ func (h clusterHandlers) status(c *call) error {
 	if err != nil {
 		return err
 	}
-	features, words := h.service.FeaturesOf(status), health.Summarize(status)
+	features := h.service.FeaturesOf(status)
+	words := health.Summarize(status)
 	return c.answer(http.StatusOK, types.Cluster{
 		Condition: string(words.Condition), Summary: words.Text, Next: words.Next, Stale: c.stale(),
 		ClusterID: status.ClusterID, Leader: orNull(status.Leader), Term: status.Term, CommitIndex: status.CommitIndex,

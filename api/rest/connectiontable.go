@@ -85,7 +85,8 @@ func (t *connectionTable) Add(ctx context.Context, conn net.Conn, most int) cont
 func (t *connectionTable) add(c *trackedConn, host string, most int) (evicted []*trackedConn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	c.index, t.all = len(t.all), append(t.all, c)
+	c.index = len(t.all)
+	t.all = append(t.all, c)
 	t.own(c, ownerID{stranger: true, host: host})
 	for {
 		strangers := t.strangers > max(1, most/strangersPart)
@@ -113,7 +114,9 @@ func (t *connectionTable) victim(ofStrangers bool) (victim *trackedConn) {
 			continue
 		}
 		if at := c.usedAt.Load(); o.count > count || at < usedAt {
-			victim, count, usedAt = c, o.count, at
+			victim = c
+			count = o.count
+			usedAt = at
 		}
 	}
 	return victim
@@ -123,12 +126,14 @@ func (t *connectionTable) victim(ofStrangers bool) (victim *trackedConn) {
 func (t *connectionTable) own(c *trackedConn, id ownerID) {
 	o := t.owners[id]
 	if o == nil {
-		if o = (&owner{ownerID: id}); t.owners == nil {
+		o = (&owner{ownerID: id})
+		if t.owners == nil {
 			t.owners = map[ownerID]*owner{}
 		}
 		t.owners[id] = o
 	}
-	if o.count++; id.stranger {
+	o.count++
+	if id.stranger {
 		t.strangers++
 	}
 	c.owner.Store(o)
@@ -140,7 +145,8 @@ func (t *connectionTable) disown(c *trackedConn) bool {
 	if o == nil {
 		return false
 	}
-	if o.count--; o.count == 0 {
+	o.count--
+	if o.count == 0 {
 		delete(t.owners, o.ownerID)
 	}
 	if o.stranger {

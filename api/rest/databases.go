@@ -96,7 +96,8 @@ func (h databaseHandlers) run(c *call, r statement.Request) (statement.Summary, 
 	r.Charge = &c.charge
 	r.RequestID = c.requestID
 	r.TraceID = c.traceID
-	r.Route, r.ArrivedMs = c.request.Method+" /databases", c.arrivedMs
+	r.Route = c.request.Method + " /databases"
+	r.ArrivedMs = c.arrivedMs
 	return h.service.Cypher(c.context, r, statement.NoRows{})
 }
 

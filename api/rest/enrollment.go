@@ -59,7 +59,8 @@ func (h memberHandlers) invite(c *call) error {
 		o.Decode(&request)
 		invitation.Expires = time.Now().Add(cmp.Or(time.Duration(request.ValidSeconds)*time.Second, time.Hour))
 		hash, err := base64.StdEncoding.DecodeString(request.TicketSHA256)
-		if copy(invitation.TicketHash[:], hash); err != nil || len(hash) != sha256.Size {
+		copy(invitation.TicketHash[:], hash)
+		if err != nil || len(hash) != sha256.Size {
 			o.Refuse("ticket_sha256", "must be %d bytes in base64", sha256.Size)
 		}
 		if invitation.Sealed, err = base64.StdEncoding.DecodeString(request.Sealed); err != nil {

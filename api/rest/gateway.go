@@ -61,7 +61,8 @@ func NewGateway(secret tenancy.Secret, authorityPEM []byte, name string) (*Gatew
 // askForCertificate lets clients show a certificate. One that is not the gateway's has no effect, so it ends no handshake.
 func (g *Gateway) askForCertificate(config *tls.Config) {
 	if g != nil && g.roots != nil && config != nil {
-		config.ClientAuth, config.ClientCAs = tls.RequestClientCert, g.roots
+		config.ClientAuth = tls.RequestClientCert
+		config.ClientCAs = g.roots
 	}
 }
 
@@ -89,7 +90,8 @@ func (g *Gateway) hasCertificate(chain []*x509.Certificate) bool {
 	if g.roots == nil || len(chain) == 0 || !slices.ContainsFunc(chain[0].DNSNames, func(name string) bool { return strings.EqualFold(name, g.name) }) {
 		return false
 	}
-	leaf, now := sha256.Sum256(chain[0].Raw), time.Now()
+	leaf := sha256.Sum256(chain[0].Raw)
+	now := time.Now()
 	g.mu.Lock()
 	until := g.verified[leaf]
 	g.mu.Unlock()

@@ -25,7 +25,8 @@ func (s *Server) health(c *call) error {
 func (s *Server) ready(c *call) error {
 	readiness := s.service.Ready()
 	if reason := s.cells.Unready(); readiness.Ready && reason != "" {
-		readiness.Ready, readiness.Reason = false, reason
+		readiness.Ready = false
+		readiness.Reason = reason
 	}
 	answer := types.Readiness{Ready: readiness.Ready, Leader: readiness.Leader, Reason: readiness.Reason, Stale: c.stale()}
 	if c.principal.Operator() {

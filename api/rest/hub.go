@@ -45,7 +45,8 @@ func (s *Server) serveSigned(r route) echo.HandlerFunc {
 		}
 		_ = http.NewResponseController(c.Response()).SetReadDeadline(time.Now().Add(eventTimeout)) // as in bound
 		data, release, err := body.Read(c.Request(), hivehub.MaxEventBody, (*running.Load)(nil))
-		if s.unverified.release(); err != nil { // then the signature cannot be valid either
+		s.unverified.release()
+		if err != nil { // then the signature cannot be valid either
 			return apierror.New(apierror.InvalidToken, "The event has no valid HiveHub signature")
 		}
 		defer release()

@@ -84,7 +84,8 @@ func (r *jsonAnswer) BeginRow() []byte {
 
 // EndRow implements query.DirectSink.
 func (r *jsonAnswer) EndRow(buffer []byte) error {
-	r.hasRows, r.buffer = true, buffer
+	r.hasRows = true
+	r.buffer = buffer
 	r.count++
 	if size := cap(r.buffer); size > r.reserved {
 		if err := r.load.Grow(int64(size - r.reserved)); err != nil {

@@ -15,7 +15,8 @@ const headerCost = "X-Nexus-Cost"
 
 // checkRate counts the request against the tenant's rate and sets the rate limit headers, which docs/HTTP.md describes.
 func (s *Server) checkRate(c *call, request *lifecycle.Request, r route) error {
-	standing, err := meter.QuotaStatus{}, error(nil)
+	standing := meter.QuotaStatus{}
+	err := error(nil)
 	switch {
 	case r.ownUsage:
 		standing, err = request.RateUsageQuery(c.context)

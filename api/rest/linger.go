@@ -23,7 +23,8 @@ const (
 // linger writes an error response and then discards the rest of the request's body. By itself, net/http would wait for a small body
 // before it sent the response.
 func (s *Server) linger(c echo.Context, write func() error) error {
-	r, control := c.Request(), http.NewResponseController(c.Response())
+	r := c.Request()
+	control := http.NewResponseController(c.Response())
 	if r.Body == nil || r.Body == http.NoBody || control.EnableFullDuplex() != nil { // fails only in tests, whose recorder has no connection
 		return write()
 	}

@@ -42,7 +42,8 @@ func (f nodeMetrics) Collect(out chan<- prometheus.Metric) {
 		}
 		var names, values []string
 		if figure.Label != "" {
-			names, values = []string{figure.Label}, []string{figure.Of}
+			names = []string{figure.Label}
+			values = []string{figure.Of}
 		}
 		description := prometheus.NewDesc(figure.Name, figure.Help, names, nil)
 		metric, err := prometheus.NewConstMetric(description, kind, figure.Value, values...)

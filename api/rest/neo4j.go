@@ -75,7 +75,8 @@ func withoutFinalSlash(next http.Handler) http.Handler {
 		if path, cut := strings.CutSuffix(r.URL.Path, "/"); cut && strings.HasPrefix(path, pathNeo4j) {
 			trimmed := *r
 			trimmed.URL = new(*r.URL)
-			trimmed.URL.Path, trimmed.URL.RawPath = path, strings.TrimSuffix(r.URL.RawPath, "/")
+			trimmed.URL.Path = path
+			trimmed.URL.RawPath = strings.TrimSuffix(r.URL.RawPath, "/")
 			r = &trimmed
 		}
 		next.ServeHTTP(w, r)

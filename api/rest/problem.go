@@ -74,13 +74,16 @@ func problemOf(e *apierror.Error, requestID string) types.Problem {
 		p.RetryAfterSeconds = int((wait + time.Second - 1) / time.Second)
 	}
 	if e.Quota != "" {
-		p.Limit, p.Used, p.ResetsAt = &e.Limit, &e.Used, timestamp(e.ResetsAtMs)
+		p.Limit = &e.Limit
+		p.Used = &e.Used
+		p.ResetsAt = timestamp(e.ResetsAtMs)
 	}
 	if e.Position != nil {
 		p.Position = &types.ProblemPosition{Line: e.Position.Line, Column: e.Position.Column, Offset: e.Position.Offset}
 	}
 	if e.Applied != nil {
-		p.Stats, p.Bookmark = new(e.Applied.Stats), e.Applied.Bookmark
+		p.Stats = new(e.Applied.Stats)
+		p.Bookmark = e.Applied.Bookmark
 	}
 	if e.Cypher != nil {
 		p.Error = &types.ProblemCypher{Type: e.Cypher.Type, Phase: e.Cypher.Phase, Detail: e.Cypher.Detail}
@@ -105,7 +108,8 @@ func (s *Server) refuse(c echo.Context, err error) {
 	if dryRun, ok := errors.AsType[*dryRunError](err); ok {
 		p.Tables = dryRun.tables
 	} else if failed, ok := errors.AsType[*query.MigrationError](err); ok {
-		p.Script, p.Migrations = failed.Script, failed.Report
+		p.Script = failed.Script
+		p.Migrations = failed.Report
 	}
 	header := c.Response().Header()
 	if p.RetryAfterSeconds > 0 {

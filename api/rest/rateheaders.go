@@ -94,9 +94,12 @@ func (h *rateHeaders) set(header http.Header, standing meter.QuotaStatus, nowMs 
 		first = first[:end]
 	}
 	between := strings.IndexByte(first, ';')
-	values, policy := []string{list, first[:between], first[between+len(";t="):]}, h.policyOf(standing.Terms)
+	values := []string{list, first[:between], first[between+len(";t="):]}
+	policy := h.policyOf(standing.Terms)
 	header[headerPolicy], header[headerLimit] = policy.policy, policy.limit
-	header[headerRateLimit], header[headerRemaining], header[headerReset] = values[0:1:1], values[1:2:2], values[2:3:3]
+	header[headerRateLimit] = values[0:1:1]
+	header[headerRemaining] = values[1:2:2]
+	header[headerReset] = values[2:3:3]
 }
 
 // seconds rounds a duration up to whole seconds.

@@ -46,7 +46,8 @@ func referenceOf(table []route, version string) openapi.API {
 		case r.method == http.MethodPost && (r.path == "/admin/cells" || r.path == "/cluster/cell"):
 			described.Description = "The API key needs the permission `" + r.permission.Name() + "`, and also `backup` or `key.write`."
 		case r.permission.Authenticator() == tenancy.ByHubSignature:
-			described.Description, described.Schemes = "Only HiveHub may call this route.", []string{"hivehub"}
+			described.Description = "Only HiveHub may call this route."
+			described.Schemes = []string{"hivehub"}
 		default:
 			described.Description = "The API key needs the permission `" + r.permission.Name() + "`."
 		}

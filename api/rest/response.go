@@ -57,7 +57,8 @@ func (c *call) answerRead(answer any) error {
 	}
 	out := &chargedBuffer{load: c.load}
 	err := jsonv2.MarshalWrite(out, answer, json.DefaultOptionsV1(), jsontext.EscapeForHTML(false))
-	if c.load.Yield(); err != nil {
+	c.load.Yield()
+	if err != nil {
 		return cmp.Or(out.refused, err)
 	}
 	return writeEncoded(c.response, http.StatusOK, echo.MIMEApplicationJSON, append(out.text, '\n'))
@@ -93,7 +94,8 @@ func (c *call) answerEncoded(mediaType string, encode func() ([]byte, error)) er
 	if err == nil {
 		encoded, err = encode()
 	}
-	if c.load.Yield(); err == nil {
+	c.load.Yield()
+	if err == nil {
 		err = c.load.SetScratch(int64(len(encoded)))
 	}
 	if err != nil {

@@ -107,7 +107,8 @@ func completePlan(plan *restores.Plan, request types.RestoreRequest) error {
 	if len(request.Databases) > command.MaxRestoreDatabases {
 		return apierror.New(apierror.BadRequest, "A restore may have at most %d databases", command.MaxRestoreDatabases)
 	}
-	if plan.IgnoreLimits = request.IgnoreLimits; request.Database != "" {
+	plan.IgnoreLimits = request.IgnoreLimits
+	if request.Database != "" {
 		plan.Only = tenancy.CanonicalDatabase(request.Database)
 		if err := tenancy.CheckDatabaseName(plan.Only); err != nil {
 			return apierror.New(apierror.BadRequest, "%s", err)

@@ -133,7 +133,8 @@ const (
 
 // Write implements http.ResponseWriter.
 func (r *responseRecorder) Write(p []byte) (int, error) {
-	if r.bytes += len(p); r.bytes <= idempotency.MaxResponseBytes {
+	r.bytes += len(p)
+	if r.bytes <= idempotency.MaxResponseBytes {
 		r.body = append(r.body, p...)
 	}
 	return r.ResponseWriter.Write(p)

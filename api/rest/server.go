@@ -135,7 +135,9 @@ func New(c Config) (*Server, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Server{config: c, routes: routes, service: c.Service, logger: c.Logger, maxBodyBytes: c.MaxBodyBytes, damping: c.Damping}
-	s.inFlight, s.operatorsInFlight, s.unverified = make(slots, maxInFlight), make(slots, maxOperatorsInFlight), make(slots, maxUnverified)
+	s.inFlight = make(slots, maxInFlight)
+	s.operatorsInFlight = make(slots, maxOperatorsInFlight)
+	s.unverified = make(slots, maxUnverified)
 	s.tenantsInFlight = socket.NewFairShare(maxInFlight, maxInFlight*3/4, 1)
 	s.discardReads = rate.NewLimiter(discardReadsPerSecond, discardReadsPerSecond/10)
 	s.waiting.byTenant = map[tenancy.ID]int{}
@@ -148,8 +150,11 @@ func New(c Config) (*Server, error) {
 	s.reference = sync.OnceValues(referenceOf(s.routes, s.version).JSON)
 	s.echo = s.router()
 	s.http, s.fromCells = s.newHTTPServer(s.Handler()), s.newHTTPServer(http.HandlerFunc(s.serveCells))
-	s.http.ConnContext, s.http.ConnState = s.accepted, s.connections.Observe
-	s.cells, s.toCells, s.fromCells.ConnContext = c.Service.Router(), c.Service.CellLink().Transport(cells.HTTP), cells.WithCell
+	s.http.ConnContext = s.accepted
+	s.http.ConnState = s.connections.Observe
+	s.cells = c.Service.Router()
+	s.toCells = c.Service.CellLink().Transport(cells.HTTP)
+	s.fromCells.ConnContext = cells.WithCell
 	return s, nil
 }
 
@@ -168,7 +173,8 @@ func (s *Server) newHTTPServer(handler http.Handler) *http.Server {
 // router registers the routes of the table and no others.
 func (s *Server) router() *echo.Echo {
 	e := echo.New()
-	e.HideBanner, e.HidePort = true, true
+	e.HideBanner = true
+	e.HidePort = true
 	e.IPExtractor = echo.ExtractIPDirect()
 	e.HTTPErrorHandler = func(err error, c echo.Context) { s.refuse(c, err) }
 	e.Use(s.admit)

@@ -30,7 +30,8 @@ type inputs struct {
 
 func inputsOf(r *route, table []route) inputs {
 	in := inputs{route: r, parameters: r.doc.Parameters(openapi.InQuery)}
-	parameters, headers := map[string]bool{}, map[string]bool{}
+	parameters := map[string]bool{}
+	headers := map[string]bool{}
 	for i := range table {
 		other := &table[i]
 		for _, name := range other.doc.Parameters(openapi.InQuery) {

@@ -33,7 +33,9 @@ func totalsRowOf(m tenants.MonthUsage) types.Totals {
 }
 
 func usageRowOf(found tenants.Usage) types.Usage {
-	limits, state, running := found.Account.EnforcedLimits(), found.Usage, found.Running()
+	limits := found.Account.EnforcedLimits()
+	state := found.Usage
+	running := found.Running()
 	units := running.Used()
 	var credits *types.Credits
 	if found.Credits != nil {

@@ -52,7 +52,8 @@ func (u *upload) Read(p []byte) (int, error) {
 	})
 	_ = control.SetReadDeadline(time.Time{})
 	u.waited += time.Since(began)
-	switch c.uploaded += uint64(n); {
+	c.uploaded += uint64(n)
+	switch {
 	case c.uploaded > maxUploadBytes:
 		return 0, apierror.New(apierror.PayloadTooLarge, "A body has at most %d GiB", maxUploadBytes>>30)
 	case err == nil && c.request.ContentLength < 0:

@@ -60,7 +60,8 @@ func (c *call) admitAs(principal tenancy.Principal, err error) error {
 	if principal.IsZero() { // another cell records it
 		return nil
 	}
-	c.lifecycle.Principal, c.lifecycle.Permission = principal, c.verb.permission
+	c.lifecycle.Principal = principal
+	c.lifecycle.Permission = c.verb.permission
 	if c.load == nil {
 		c.load = c.service.Load(c.session.context, principal)
 	} else {
@@ -141,7 +142,8 @@ func (c *call) admit() (err error) {
 	if err = c.load.HoldToDecode(c.body); err == nil {
 		c.arguments, err = tagged.ReadArguments(c.body, c.decoded)
 	}
-	if c.load.Yield(); err != nil {
+	c.load.Yield()
+	if err != nil {
 		return err
 	}
 	if !c.verb.takes(c.arguments) {

@@ -37,7 +37,8 @@ type forwardedAnswer struct {
 func (s *Server) forward(ctx context.Context, request forwarded, mayWrite bool) (pass cells.Pass, answer forwardedAnswer, err error) {
 	router := s.config.Service.Router()
 	pass, err = router.Route(ctx, cells.Request{Credential: request.Credential}, func(to tenancy.Location) (tenancy.Location, error) {
-		request.Sent, answer = to, forwardedAnswer{}
+		request.Sent = to
+		answer = forwardedAnswer{}
 		encoded, err := msgpack.Marshal(&request)
 		if err == nil {
 			encoded, err = router.SendMessage(ctx, to, mayWrite, encoded)
@@ -80,22 +81,28 @@ func (s *Server) serveCell(ctx context.Context, encoded cells.Message) (cells.Me
 	if request.Name == "" { // the other cell accounts for the login that this is part of
 		if _, err := service.Authenticate(request.Credential); err != nil {
 			refused := service.Explain(err)
-			answer.Code, answer.Detail = refused.Code, refused.Detail
+			answer.Code = refused.Code
+			answer.Detail = refused.Detail
 		}
 		return msgpack.Marshal(&answer)
 	}
 	session := &session{server: s, context: ctx, grace: grace, credential: request.Credential, database: request.Database}
 	c := &call{session: session, service: service, id: request.ID, name: request.Name, verb: verbNamed(request.Name), size: request.Size, body: request.Body}
-	c.database, c.credential, c.lifecycle = request.Database, request.Credential, service.Pipeline().Begin(lifecycle.RPC, request.RequestID)
+	c.database = request.Database
+	c.credential = request.Credential
+	c.lifecycle = service.Pipeline().Begin(lifecycle.RPC, request.RequestID)
 	if err := c.identify(); err != nil {
 		c.lifecycle.Err = c.refusalOf(err)
-		answer.Code, answer.Detail = c.lifecycle.Err.Code, c.lifecycle.Err.Detail
+		answer.Code = c.lifecycle.Err.Code
+		answer.Detail = c.lifecycle.Err.Detail
 	} else {
 		if c.err = s.checkSize(c.lifecycle.Principal.Tenant(), c.size); c.err == nil {
 			c.err = c.load.Grow(3 * int64(len(c.body))) // the call, its body, and the decoded texts
 		}
 		c.respond()
-		answer.Frame, answer.Database, answer.Home = c.out.Bytes, session.database, c.home()
+		answer.Frame = c.out.Bytes
+		answer.Database = session.database
+		answer.Home = c.home()
 	}
 	c.finish()
 	return msgpack.Marshal(&answer)
@@ -123,7 +130,9 @@ func (c *call) route() cells.Pass {
 	case len(answer.Frame) > uncountedBytes && c.reserve(len(answer.Frame)) != nil:
 		c.err = apierror.New(apierror.UnknownOutcome, "The tenant's cell has answered, but this node lacks the memory to pass that on. A write may have been applied")
 	default:
-		if c.out.Bytes, c.answered = answer.Frame, true; c.verb.changesSession {
+		c.out.Bytes = answer.Frame
+		c.answered = true
+		if c.verb.changesSession {
 			s.use(answer.Database, answer.Home)
 		}
 	}

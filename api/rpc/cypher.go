@@ -26,7 +26,8 @@ func (c *call) request() statement.Request {
 
 func (c *call) cypher() error {
 	request := c.request()
-	request.Query, request.Format = c.arguments[0].Str(), answer.RPC
+	request.Query = c.arguments[0].Str()
+	request.Format = answer.RPC
 	if parameters, given := c.given(1); given {
 		request.Parameters = parameters.Map()
 	}
@@ -35,7 +36,8 @@ func (c *call) cypher() error {
 	}
 	c.out.Map(4)
 	c.out.Key("rows")
-	mark, rows := c.out.BeginList(), result{call: c}
+	mark := c.out.BeginList()
+	rows := result{call: c}
 	summary, err := c.service.Cypher(c.context, request, &rows)
 	if err != nil {
 		return err
@@ -115,7 +117,8 @@ func (r *result) keep(buffer []byte) error {
 
 func (c *call) createNode() error {
 	node, err := value.FromJSONWith([]byte(c.arguments[0].Str()), c.decoded)
-	if c.load.Yield(); err != nil {
+	c.load.Yield()
+	if err != nil {
 		return err
 	}
 	made, err := sdk.CreateNode(c.context, c.service, c.request(), node)
@@ -142,7 +145,8 @@ func (c *call) answerAsJSON(response any) error {
 		return err
 	}
 	v, err := value.FromJSONWith(encoded, c.decoded)
-	if c.load.Yield(); err != nil {
+	c.load.Yield()
+	if err != nil {
 		return err
 	}
 	return c.answer(v)

@@ -89,7 +89,8 @@ func (s *session) readBody(c *call, left int) error {
 		defer func() { c.err = cmp.Or(c.err, c.load.Settle()) }()
 	}
 	for left > 0 && c.err == nil {
-		at, step := len(c.body), min(left, stepBytes)
+		at := len(c.body)
+		step := min(left, stepBytes)
 		if c.err = c.load.Grow(2 * int64(step)); c.err != nil { // decoding copies texts
 			break
 		}
@@ -100,7 +101,8 @@ func (s *session) readBody(c *call, left int) error {
 		if _, err := io.ReadFull(s.reader, c.body[at:]); err != nil {
 			return err
 		}
-		if left -= step; left > 0 {
+		left -= step
+		if left > 0 {
 			c.err = c.load.Arrived(step)
 		}
 	}

@@ -33,7 +33,8 @@ func (s *session) done() {
 	a := &s.activity
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.calls--; a.calls == 0 {
+	a.calls--
+	if a.calls == 0 {
 		a.last = time.Now()
 		s.closeWhenIdle()
 	}

@@ -104,7 +104,8 @@ func (s *session) next() error {
 	}
 	c.verb = verbNamed(c.name)
 	c.lifecycle = c.service.Pipeline().Begin(lifecycle.RPC, s.id+"."+strconv.FormatUint(uint64(c.id), 10))
-	if s.earlyBytes += len(c.body) + callBytes; s.credential == "" && c.verb.needsKey() && s.earlyBytes <= maxEarlyBytes {
+	s.earlyBytes += len(c.body) + callBytes
+	if s.credential == "" && c.verb.needsKey() && s.earlyBytes <= maxEarlyBytes {
 		s.early = append(s.early, c)
 		return nil
 	}
@@ -122,12 +123,14 @@ func (s *session) startEarly() {
 
 // start checks the key, which may have been revoked since the last request, and runs a call: beside others if it can.
 func (s *session) start(c *call) {
-	c.database, c.credential = s.database, s.credential
+	c.database = s.database
+	c.credential = s.credential
 	if s.stopping.Load() {
 		c.refuse(running.ErrStopping)
 		return
 	}
-	if c.routed = c.verb.needsKey() && c.err == nil && !s.tenant.IsZero() && c.service.Router().Active(); c.verb.needsKey() && !c.routed {
+	c.routed = c.verb.needsKey() && c.err == nil && !s.tenant.IsZero() && c.service.Router().Active()
+	if c.verb.needsKey() && !c.routed {
 		if err := c.authenticate(); err != nil {
 			c.err = err
 		}
@@ -192,6 +195,7 @@ func (s *session) authenticate() (tenancy.Principal, error) {
 		s.busy() // the idle timeout replaces that of the login
 		s.done()
 	}
-	s.loggedIn, s.tenant = true, tenant
+	s.loggedIn = true
+	s.tenant = tenant
 	return principal, nil
 }

@@ -134,7 +134,8 @@ func FindNode(ctx context.Context, service *api.Service, request statement.Reque
 	if err != nil {
 		return FoundNode{Outcome: failed(apierror.BadRequest, err)}, nil
 	}
-	request.Query, request.Parameters = findNode, value.NewMap([]string{"id"}, []value.Value{value.String(id)})
+	request.Query = findNode
+	request.Parameters = value.NewMap([]string{"id"}, []value.Value{value.String(id)})
 	var result cell
 	if _, err := service.Cypher(ctx, request, &result); err != nil {
 		return FoundNode{}, err

@@ -72,7 +72,8 @@ func (b *batch) add(e entry, size int) *batch {
 	}
 	b.builder.Add(e.Record)
 	b.hasRole = b.hasRole || e.Kind == record.Schema && record.IsOnRole(e.Names[0])
-	if b.records = append(b.records, place{e.Line, e.ID, int32(len(b.files) - 1), e.Kind, e.merges != nil, e.Whole}); e.Kind == record.Relationship {
+	b.records = append(b.records, place{e.Line, e.ID, int32(len(b.files) - 1), e.Kind, e.merges != nil, e.Whole})
+	if e.Kind == record.Relationship {
 		b.ends = append(b.ends, e.ends[:]...)
 	}
 	return b

@@ -28,7 +28,8 @@ func (c *conflicts) findChangedKeys(shape probeShape, p *probe) error {
 	rows, err := c.query(separateImports, fmt.Sprintf("%s WITH a AS n MATCH %s RETURN collect([%s, [k IN %s WHERE n[k] IS NOT NULL | [k, n[k]]]])",
 		shape.match(p), mergeKey{label: shape.lookup.Label}.node("n"), shape.a.of("n"), keyNames(shape.lookup)))
 	for _, row := range rows {
-		s, stored := p.rows[[3]string{spelling(row[0])}], row[1].List()
+		s := p.rows[[3]string{spelling(row[0])}]
+		stored := row[1].List()
 		if s == nil {
 			continue
 		}

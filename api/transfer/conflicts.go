@@ -146,7 +146,8 @@ func (c *conflicts) add(shape probeShape, keys [3]value.Value, s *suspect) error
 	p := c.probes[shape]
 	if p == nil {
 		p = &probe{rows: map[[3]string]*suspect{}, properties: map[string]bool{}}
-		c.probes[shape], c.shapes = p, append(c.shapes, shape)
+		c.probes[shape] = p
+		c.shapes = append(c.shapes, shape)
 	}
 	var spellings [3]string
 	for i, key := range keys {
@@ -160,7 +161,9 @@ func (c *conflicts) add(shape probeShape, keys [3]value.Value, s *suspect) error
 	for _, name := range slices.Concat(s.empty, s.row.Keys) {
 		p.properties[name] = true
 	}
-	p.rows[spellings], c.rows, c.bytes = s, c.rows+1, c.bytes+len(s.empty)+len(s.kept)
+	p.rows[spellings] = s
+	c.rows++
+	c.bytes = c.bytes + len(s.empty) + len(s.kept)
 	if c.rows < probeRows && c.bytes < probeBytes {
 		return nil
 	}
@@ -172,7 +175,8 @@ func (c *conflicts) addEntity(m *merger, e entry) (err error) {
 	shape, keys := probeShape{a: mergeKey{e.Names[0], e.MergeKey}}, [3]value.Value{keyOf(e.Record)}
 	isNode, empty := e.Kind == record.Node, emptyOf(e.Record)
 	if !isNode {
-		shape.relationship, keys[2] = e.Names[0], keys[0]
+		shape.relationship = e.Names[0]
+		keys[2] = keys[0]
 		shape.a, keys[0] = m.find(e.ends[0])
 		shape.b, keys[1] = m.find(e.ends[1])
 		if !keys[2].IsNull() {
@@ -180,7 +184,10 @@ func (c *conflicts) addEntity(m *merger, e entry) (err error) {
 		}
 	}
 	add := func(about subject, s suspect) {
-		if shape.subject, s.file, s.line = about, e.file, e.Line; err == nil {
+		shape.subject = about
+		s.file = e.file
+		s.line = e.Line
+		if err == nil {
 			err = c.add(shape, keys, &s)
 		}
 	}
@@ -201,11 +208,13 @@ func (c *conflicts) addEntity(m *merger, e entry) (err error) {
 	}
 	for _, l := range c.im.plan.Lookups {
 		if isNode && mayChangeKey(e.Record, l) {
-			shape.lookup, c.bytes = l, c.bytes+e.storageBytes/answerFactor
+			shape.lookup = l
+			c.bytes += e.storageBytes / answerFactor
 			add(changedKeys, suspect{empty: empty, row: record.Record{Keys: slices.Clone(e.Keys), Values: slices.Clone(e.Values)}})
 		}
 	}
-	if shape.keyAdvice = e.KeyAdvice; e.KeyAdvice != "" {
+	shape.keyAdvice = e.KeyAdvice
+	if e.KeyAdvice != "" {
 		add(renamedKeys, suspect{})
 	}
 	return err
@@ -213,7 +222,8 @@ func (c *conflicts) addEntity(m *merger, e entry) (err error) {
 
 // addLinks notes the links that a row has, if the database may have others.
 func (c *conflicts) addLinks(m *merger, e entry) error {
-	shape, s := probeShape{subject: oldLinks, relationship: e.Names[0], endLabel: e.Replaces.Label}, &suspect{file: e.file, line: e.Line}
+	shape := probeShape{subject: oldLinks, relationship: e.Names[0], endLabel: e.Replaces.Label}
+	s := &suspect{file: e.file, line: e.Line}
 	var keys [3]value.Value
 	shape.a, keys[0] = m.find(e.ends[0])
 	for _, n := range e.kept {
@@ -235,7 +245,9 @@ func (c *conflicts) ask() error {
 		}
 	}
 	clear(c.probes)
-	c.shapes, c.rows, c.bytes = nil, 0, 0
+	c.shapes = nil
+	c.rows = 0
+	c.bytes = 0
 	return nil
 }
 
@@ -257,10 +269,13 @@ func quotedList(names []string) string {
 func (p *probe) propertyList() string { return quotedList(slices.Sorted(maps.Keys(p.properties))) }
 
 func (c *conflicts) findValue(shape probeShape, p *probe) error {
-	match, entity, keys := shape.match(p), "a", shape.a.of("a")+", null, null"
+	match := shape.match(p)
+	entity := "a"
+	keys := shape.a.of("a") + ", null, null"
 	if shape.relationship != "" {
 		match += fmt.Sprintf(" MATCH (a)-[x:%s]->%s WHERE %s IN %s", ast.QuoteName(shape.relationship), shape.b.node("b"), shape.b.of("b"), list(p.keys[1]))
-		entity, keys = "x", shape.a.of("a")+", "+shape.b.of("b")+", null"
+		entity = "x"
+		keys = shape.a.of("a") + ", " + shape.b.of("b") + ", null"
 		if shape.key != "" {
 			keys = strings.TrimSuffix(keys, "null") + "x." + ast.QuoteName(shape.key)
 		}
@@ -308,13 +323,15 @@ func (c *conflicts) findLabel(shape probeShape, p *probe) error {
 
 // findEnds reports a row that would be added beside a relationship that has its key, and is no other row's.
 func (c *conflicts) findEnds(shape probeShape, p *probe) error {
-	key, pattern := "x."+ast.QuoteName(shape.key), "x:"+ast.QuoteName(shape.relationship)
+	key := "x." + ast.QuoteName(shape.key)
+	pattern := "x:" + ast.QuoteName(shape.relationship)
 	if shape.anyType {
 		pattern = "x"
 	}
 	rows, err := c.query("say "+keepLinks, fmt.Sprintf("MATCH (a)-[%s]->(b) WHERE %s IN %s RETURN collect([%s, %s, %[2]s, type(x), labels(a) + '', labels(b) + ''])",
 		pattern, key, list(p.keys[2]), shape.a.of("a"), shape.b.of("b")))
-	found, others := map[*suspect]bool{}, map[string]bool{}
+	found := map[*suspect]bool{}
+	others := map[string]bool{}
 	for _, row := range rows {
 		s := p.rows[[3]string{spelling(row[0]), spelling(row[1]), spelling(row[2])}]
 		if s != nil && row[3].Str() == shape.relationship && shape.a.isAmong(row[4]) && shape.b.isAmong(row[5]) {

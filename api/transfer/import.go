@@ -76,7 +76,8 @@ type Report struct {
 }
 
 func (r *Report) add(f *record.Fault) {
-	if r.BadLines++; len(r.Faults) < MaxFaults {
+	r.BadLines++
+	if len(r.Faults) < MaxFaults {
 		r.Faults = append(r.Faults, f)
 	}
 }
@@ -147,7 +148,8 @@ func (im *Import) Check(ctx context.Context, dryRun bool) (Report, error) {
 
 // check shows each good record to see.
 func (im *Import) check(ctx context.Context, dryRun bool, see func(*record.Record)) (Report, error) {
-	report, read := Report{DryRun: dryRun, merges: im.plan.Merge}, source.Part.Look
+	report := Report{DryRun: dryRun, merges: im.plan.Merge}
+	read := source.Part.Look
 	var kept *spool
 	if dryRun {
 		read = source.Part.Read
@@ -179,7 +181,8 @@ func (im *Import) check(ctx context.Context, dryRun bool, see func(*record.Recor
 	if err == nil {
 		im.kept = kept
 	}
-	report.Mapping, report.Notes = im.plan.Mapping, im.plan.Notes
+	report.Mapping = im.plan.Mapping
+	report.Notes = im.plan.Notes
 	if dryRun {
 		report.Tables = im.plan.Tables
 	}

@@ -135,7 +135,8 @@ func (im *Import) lookUp(ctx context.Context, l source.Lookup) (*space, error) {
 			if _, twice := found.find(keys[i]); twice {
 				n = several
 			}
-			bytes, from = bytes+found.set(keys[i], n), id+1
+			bytes = bytes + found.set(keys[i], n)
+			from = id + 1
 		}
 		if err := im.config.Grow(int64(bytes)); err != nil || len(ids) < lookupPage {
 			return found, err

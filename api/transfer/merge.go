@@ -101,7 +101,8 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 		if key.Kind() == value.KindString {
 			key = value.String(strings.Clone(key.Str())) // not the whole line
 		}
-		m.nodes, bytes = append(m.nodes, mergedNode{by, key}), mergedNodeBytes+value.EncodedLen(key)
+		m.nodes = append(m.nodes, mergedNode{by, key})
+		bytes = mergedNodeBytes + value.EncodedLen(key)
 		s.Reset(record.Statement, e.Line)
 		text = m.mergeClauses("(", by, ")", key)
 		for _, label := range e.Names[1:] {
@@ -113,18 +114,22 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 	} else {
 		s.Reset(record.Statement, e.Line)
 		// An end that is missing fails the MERGE, where MATCH would leave the relationship out without a word.
-		text, bytes = m.matchStart(e)+m.matchEnd("b", e.ends[1]), mergedRelationshipBytes
+		text = m.matchStart(e) + m.matchEnd("b", e.ends[1])
+		bytes = mergedRelationshipBytes
 		text += m.mergeClauses("(a)-[", &mergeKey{e.Names[0], e.MergeKey}, "]->(b)", key)
 	}
 	keys, values := e.Keys, e.Values
 	if at, found := slices.BinarySearch(keys, e.MergeKey); found {
-		keys, values = slices.Concat(keys[:at], keys[at+1:]), slices.Concat(values[:at], values[at+1:])
+		keys = slices.Concat(keys[:at], keys[at+1:])
+		values = slices.Concat(values[:at], values[at+1:])
 	}
 	if empty := emptyOf(e.Record); e.DeletesEmpty && len(empty) > 0 {
-		keys, values = slices.Clone(keys), slices.Clone(values)
+		keys = slices.Clone(keys)
+		values = slices.Clone(values)
 		for _, name := range empty {
 			if at, found := slices.BinarySearch(keys, name); !found {
-				keys, values = slices.Insert(keys, at, name), slices.Insert(values, at, value.Null)
+				keys = slices.Insert(keys, at, name)
+				values = slices.Insert(values, at, value.Null)
 			} else {
 				values[at] = value.Null // the empty text of GraphML
 			}
@@ -189,7 +194,9 @@ func (m *merger) mergeClauses(before string, by *mergeKey, after string, key val
 // storedKey sets the parameters for a key, and returns the expression that gives it as the database has it.
 func (m *merger) storedKey(name, before string, by *mergeKey, after string, key value.Value) string {
 	m.statement.Set(name, key)
-	own, other, twin := "$"+name, "$"+name+"2", twinOf(key)
+	own := "$" + name
+	other := "$" + name + "2"
+	twin := twinOf(key)
 	if twin.IsNull() {
 		return own
 	}

@@ -173,7 +173,8 @@ func (p *pass) space(name string) *space {
 		p.spaces[name] = s
 	}
 	p.recent[1] = p.recent[0]
-	p.recent[0].name, p.recent[0].space = name, s
+	p.recent[0].name = name
+	p.recent[0].space = s
 	return s
 }
 

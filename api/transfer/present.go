@@ -85,6 +85,7 @@ func (p *presence) add(ctx context.Context, key mergeKey) *labelPresence {
 	} else {
 		l.stored = stored
 	}
-	p.labels, p.byKey[key] = append(p.labels, l), l
+	p.labels = append(p.labels, l)
+	p.byKey[key] = l
 	return l
 }

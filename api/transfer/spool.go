@@ -57,8 +57,10 @@ func (s *spool) write(b *batch) bool {
 	out = append(out, b.builder.Records()...)
 	binary.LittleEndian.PutUint32(out, uint32(len(out)-spoolHead))
 	binary.LittleEndian.PutUint32(out[4:], crc32.Checksum(out[spoolHead:], castagnoli))
-	s.buffer, s.batches = out, s.batches+1
-	if s.room -= int64(len(out)); s.room < 0 {
+	s.buffer = out
+	s.batches++
+	s.room -= int64(len(out))
+	if s.room < 0 {
 		return false
 	}
 	_, err := s.file.Write(out)
@@ -108,10 +110,13 @@ func (s *spool) read() (*batch, error) {
 	b := &batch{files: make([]string, next()), records: make([]place, next()), ends: make([]node, next())}
 	for i := range b.files {
 		size := next()
-		b.files[i], in = string(in[:size]), in[size:]
+		b.files[i] = string(in[:size])
+		in = in[size:]
 	}
 	for i := range b.records {
-		line, id, kind := next(), next(), next()
+		line := next()
+		id := next()
+		kind := next()
 		b.records[i] = place{int(line), record.ID(id), int32(kind >> 4), record.Kind(kind >> 2 & 3), kind&1 != 0, kind&2 != 0}
 	}
 	for i := range b.ends {

@@ -48,7 +48,8 @@ const folded = `apoc.text.replace(toLower(k), '[^\\p{L}\\p{Nd}]', '')`
 
 // storedKinds asks again for the properties that a sample lacks, until there is no further entity with one of them.
 func storedKinds(ctx context.Context, target Target, o source.Owner, wanted []string) (map[string][]value.Kind, error) {
-	kinds, pattern := map[string][]value.Kind{}, mergeKey{label: o.Name}.node("e")
+	kinds := map[string][]value.Kind{}
+	pattern := mergeKey{label: o.Name}.node("e")
 	if o.Relationship {
 		pattern = "()-[" + pattern[1:len(pattern)-1] + "]->()"
 	}

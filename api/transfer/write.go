@@ -37,7 +37,8 @@ func (im *Import) Write(ctx context.Context) (Report, error) {
 			stop()
 		}
 	}
-	w.report.Mapping, w.report.Notes = im.plan.Mapping, slices.Clip(im.plan.Notes)
+	w.report.Mapping = im.plan.Mapping
+	w.report.Notes = slices.Clip(im.plan.Notes)
 	if w.pausedExpiry {
 		w.report.Notes = append(w.report.Notes, NotePausedExpiry)
 	}
@@ -74,7 +75,8 @@ func (im *Import) fill(ctx context.Context, batches chan<- *batch) error {
 		if !im.config.Skip {
 			return f
 		}
-		if b.faults = append(b.faults, f); len(b.faults) == MaxFaults {
+		b.faults = append(b.faults, f)
+		if len(b.faults) == MaxFaults {
 			send(&batch{faults: b.faults})
 			b.faults = nil
 		}
@@ -115,14 +117,19 @@ func (w *writer) write(ctx context.Context, b *batch) error {
 		return b.locate(err)
 	}
 	w.learn(b, receipt)
-	w.pausedExpiry, w.broughtRoles = receipt.PausedExpiry, b.hasRole
+	w.pausedExpiry = receipt.PausedExpiry
+	w.broughtRoles = b.hasRole
 	r := &w.report
 	if b.records[0].merges {
 		r.Merged += receipt.Statements - min(receipt.Statements, receipt.Nodes+receipt.Relationships)
 		receipt.Statements = 0
 	}
-	r.Nodes, r.Relationships, r.Statements = r.Nodes+receipt.Nodes, r.Relationships+receipt.Relationships, r.Statements+receipt.Statements
-	r.Steps, r.Records, r.Bookmark = r.Steps+1, r.Records+uint64(len(b.records)), receipt.Bookmark
+	r.Nodes += receipt.Nodes
+	r.Relationships += receipt.Relationships
+	r.Statements += receipt.Statements
+	r.Steps++
+	r.Records += uint64(len(b.records))
+	r.Bookmark = receipt.Bookmark
 	if receipt.Replayed {
 		r.Replayed++
 	}
@@ -168,7 +175,8 @@ func (w *writer) learn(b *batch, receipt step.Receipt) {
 }
 
 func (w *writer) skipped(f *record.Fault) {
-	if w.report.add(f); w.config.Skipped != nil {
+	w.report.add(f)
+	if w.config.Skipped != nil {
 		w.config.Skipped(f)
 	}
 }
@@ -179,9 +187,12 @@ func (b *batch) locate(err error) error {
 	if !errors.As(err, &refused) {
 		return err
 	}
-	located, r, what := *refused, b.records[0], "in the step from "
+	located := *refused
+	r := b.records[0]
+	what := "in the step from "
 	if at := refused.Position; at != nil && at.Line >= 1 && at.Line <= len(b.records) {
-		r, what = b.records[at.Line-1], ""
+		r = b.records[at.Line-1]
+		what = ""
 		located.Position = &apierror.Position{Line: r.line}
 	}
 	located.Detail = what + b.fault(r, refused.Detail).Error()

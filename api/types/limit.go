@@ -53,7 +53,8 @@ func (l *Limit) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &number); err != nil {
 		return err
 	}
-	if *l = NoLimit(); number != nil {
+	*l = NoLimit()
+	if number != nil {
 		*l = LimitOf(*number)
 	}
 	return nil

@@ -53,7 +53,8 @@ func pulledAt(f *fields.Codec, at *time.Time) {
 	}
 	f.Int(&ms)
 	if f.Reading() {
-		if *at = (time.Time{}); ms != 0 {
+		*at = time.Time{}
+		if ms != 0 {
 			*at = time.UnixMilli(ms)
 		}
 	}

@@ -10,7 +10,8 @@ import (
 const MaxImportedKeys = 10_000
 
 func identity(f *fields.Codec, i *tenancy.Identity) {
-	if fields.Text(f, i, tenancy.IdentityLength); *i != "" && !i.Valid() {
+	fields.Text(f, i, tenancy.IdentityLength)
+	if *i != "" && !i.Valid() {
 		f.Fail(fields.Malformed("the identity %q", *i))
 	}
 }
@@ -37,7 +38,8 @@ func fact(f *fields.Codec, fact *tenancy.Fact) {
 	f.Bool(&fact.Ended)
 	if fact.Kind == tenancy.FactKey {
 		key := []byte(fact.Key)
-		if f.Bytes(&key, tenancy.MaxKeyFactBytes); f.Reading() {
+		f.Bytes(&key, tenancy.MaxKeyFactBytes)
+		if f.Reading() {
 			fact.Key = string(key)
 		}
 	}

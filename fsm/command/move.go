@@ -36,7 +36,8 @@ func (c *MoveTenant) fields(f *fields.Codec) {
 // Small encodes or decodes a number below 256.
 func Small[T ~uint8](f *fields.Codec, v *T) {
 	wide := uint64(*v)
-	if f.Uint(&wide); wide > 255 {
+	f.Uint(&wide)
+	if wide > 255 {
 		f.Fail(fields.Malformed("%d does not fit into 8 bits", wide))
 	}
 	if f.Reading() {

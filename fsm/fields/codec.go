@@ -152,7 +152,8 @@ func Text[T ~string](f *Codec, v *T, limit int) {
 
 // Bytes encodes or decodes a byte string of at most limit bytes. An empty one is read as nil.
 func (f *Codec) Bytes(v *[]byte, limit int) {
-	if f.Shared(v, limit); f.Reading() {
+	f.Shared(v, limit)
+	if f.Reading() {
 		*v = bytes.Clone(*v)
 	}
 }
@@ -223,7 +224,8 @@ func (f *Codec) Length(length, limit int) int {
 func List[T any](f *Codec, list *[]T, limit int, each func(*Codec, *T)) {
 	length := f.Length(len(*list), limit)
 	if f.Reading() {
-		if *list = nil; length > 0 {
+		*list = nil
+		if length > 0 {
 			*list = make([]T, length)
 		}
 	}
@@ -237,7 +239,8 @@ func Optional[T any](f *Codec, v **T, each func(*Codec, *T)) {
 	there := *v != nil
 	f.Bool(&there)
 	if f.Reading() {
-		if *v = nil; there {
+		*v = nil
+		if there {
 			*v = new(T)
 		}
 	}
@@ -262,7 +265,8 @@ func Encoded[T any](f *Codec, v *T, limit int, encode func(*T) ([]byte, error), 
 		f.Bytes(&raw, limit)
 		return
 	}
-	if f.Bytes(&raw, limit); f.err != nil {
+	f.Bytes(&raw, limit)
+	if f.err != nil {
 		return
 	}
 	decoded, err := decode(raw)

@@ -62,7 +62,8 @@ func (s *Store) checkpointIn(dir string, checkpoint func(dir string) (Header, er
 	if err != nil {
 		return Header{}, err
 	}
-	h.Index, h.Term = h.Applied, h.AppliedTerm
+	h.Index = h.Applied
+	h.Term = h.AppliedTerm
 	if h.Files, err = listFiles(s.files, inside); err != nil {
 		return Header{}, err
 	}

@@ -98,7 +98,8 @@ func headerLength(prefix []byte) (int, error) {
 // decodeHeader decodes the header and checks its CRC.
 func decodeHeader(raw []byte) (Header, error) {
 	var h Header
-	body, crc := raw[:len(raw)-crcSize], raw[len(raw)-crcSize:]
+	body := raw[:len(raw)-crcSize]
+	crc := raw[len(raw)-crcSize:]
 	if !bytes.Equal(crcOf(body), crc) {
 		return h, corrupt("the header's checksum is wrong")
 	}

@@ -38,7 +38,8 @@ func (s *Store) PinnedBytes(liveDir string) (sizeBytes uint64, err error) {
 // pinned returns the paths and sizes of the tables of a snapshot that the live store does not share.
 func (s *Store) pinned(m *meta, liveDir string) (tables []FileInfo) {
 	for _, file := range m.Header.Files {
-		own, live := s.files.Join(s.path(m.Raft.ID), checkpointName, file.Name), s.files.Join(liveDir, file.Name)
+		own := s.files.Join(s.path(m.Raft.ID), checkpointName, file.Name)
+		live := s.files.Join(liveDir, file.Name)
 		// Without hard links a checkpoint has copies, and the next one would have them too.
 		copied := m.Sequence == s.renewed.Load() && s.files.Exists(live) && s.files.Exists(own)
 		if store.IsTable(file.Name) && !copied && !s.files.Linked(own, live) {

@@ -215,7 +215,8 @@ func (s *Store) Open(id string) (*hraft.SnapshotMeta, io.ReadCloser, error) {
 	opened := newStream(s.files, s.files.Join(s.path(id), checkpointName), m.Header, m.Sums, func() error {
 		return s.release(id)
 	})
-	opened.damaged, opened.owner = s.damaged, s
+	opened.damaged = s.damaged
+	opened.owner = s
 	return &m.Raft, opened, nil
 }
 
@@ -360,11 +361,13 @@ func (k *Sink) Adopt(checkpoint func(dir string) (Header, error)) error {
 	if err != nil {
 		return err
 	}
-	h.Index, h.Term = k.meta.Raft.Index, k.meta.Raft.Term
+	h.Index = k.meta.Raft.Index
+	h.Term = k.meta.Raft.Term
 	if h.Files, err = listFiles(k.store.files, dir); err != nil {
 		return err
 	}
-	k.adopted, k.meta.Header = true, h
+	k.adopted = true
+	k.meta.Header = h
 	return h.check()
 }
 

@@ -198,7 +198,8 @@ func (r *receiver) take(piece []byte) (err error) {
 	switch r.phase {
 	case inPrefix:
 		length, err := headerLength(piece)
-		r.phase, r.need = inHeader, length+crcSize
+		r.phase = inHeader
+		r.need = length + crcSize
 		return err
 	case inHeader:
 		if r.header, err = decodeHeader(piece); err != nil {
@@ -206,7 +207,8 @@ func (r *receiver) take(piece []byte) (err error) {
 		}
 		return r.nextFile()
 	}
-	data, crc := piece[:len(piece)-crcSize], piece[len(piece)-crcSize:]
+	data := piece[:len(piece)-crcSize]
+	crc := piece[len(piece)-crcSize:]
 	if !bytes.Equal(crcOf(data), crc) {
 		return corrupt("the checksum of a block of %s is wrong", r.header.Files[r.at].Name)
 	}
@@ -238,7 +240,8 @@ func (r *receiver) nextFile() error {
 		if err != nil {
 			return fmt.Errorf("create a snapshot file: %w", err)
 		}
-		r.file, r.left = file, r.header.Files[r.at].SizeBytes
+		r.file = file
+		r.left = r.header.Files[r.at].SizeBytes
 		if r.left > 0 {
 			r.needBlock()
 			return nil

@@ -9,8 +9,10 @@ import (
 
 // embeddingProcedures store vectors. They do what SET does; programs for Neo4j call them.
 func embeddingProcedures() []*fn.Procedure {
-	node, relationship := fn.Param{Name: "node", Types: fn.Node}, fn.Param{Name: "relationship", Types: fn.Relationship}
-	key, vector := fn.Param{Name: "key", Types: fn.Text}, fn.Param{Name: "vector", Types: fn.List | fn.Vector}
+	node := fn.Param{Name: "node", Types: fn.Node}
+	relationship := fn.Param{Name: "relationship", Types: fn.Relationship}
+	key := fn.Param{Name: "key", Types: fn.Text}
+	vector := fn.Param{Name: "vector", Types: fn.List | fn.Vector}
 	return []*fn.Procedure{
 		{
 			Name: "db.create.setNodeVectorProperty", Description: "sets a property of a node to a list of floats", Writes: true,

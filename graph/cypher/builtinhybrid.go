@@ -107,7 +107,8 @@ func fuse(c *fn.Context, args []value.Value, text value.Value, depth int) (all [
 		hit := hits[rank-1]
 		i, known := at[hit.ID]
 		if !known {
-			i, all = len(all), append(all, fused{id: hit.ID, rank: rank})
+			i = len(all)
+			all = append(all, fused{id: hit.ID, rank: rank})
 			at[hit.ID] = i
 		}
 		if f := &all[i]; rank <= max(fusedRanks, fusedFactor*f.rank) {
@@ -122,7 +123,8 @@ func fuse(c *fn.Context, args []value.Value, text value.Value, depth int) (all [
 	slices.SortFunc(all, func(a, b fused) int {
 		return cmp.Or(cmp.Compare(float32(b.score), float32(a.score)), cmp.Compare(a.id, b.id))
 	})
-	if more = len(byVector) == depth || len(byText) == depth; more {
+	more = len(byVector) == depth || len(byText) == depth
+	if more {
 		open := reciprocal(depth/fusedFactor+1) + reciprocal(depth+1) // the most that a node can reach whose score is not final
 		all = slices.DeleteFunc(all, func(f fused) bool { return float32(f.score) <= float32(open) })
 	}

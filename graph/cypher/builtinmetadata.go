@@ -60,7 +60,8 @@ func setMetadata(c *fn.Context, args []value.Value, _ func([]value.Value) error)
 func characters(m *value.Map) (count int) {
 	for i := range m.Len() {
 		key, v := m.At(i)
-		if count += utf8.RuneCountInString(key); v.Kind() == value.KindString {
+		count += utf8.RuneCountInString(key)
+		if v.Kind() == value.KindString {
 			count += utf8.RuneCountInString(v.Str())
 		} else {
 			count += utf8.RuneCount(value.AppendJSON(nil, v))

@@ -59,7 +59,8 @@ func eachProperty(c *fn.Context, entity graph.EntityKind, groups []describe.Grou
 		if err := c.Charge(0); err != nil {
 			return err
 		}
-		text, names := typeText(g.Names), value.List(textValues(g.Names))
+		text := typeText(g.Names)
+		names := value.List(textValues(g.Names))
 		if len(g.Properties) == 0 {
 			if err := yield(text, names, []value.Value{value.Null, value.Null, value.Bool(false)}); err != nil {
 				return err

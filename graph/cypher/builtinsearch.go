@@ -13,8 +13,10 @@ import (
 // searchProcedures find nodes and relationships by vectors and words.
 func searchProcedures() []*fn.Procedure {
 	index := fn.Param{Name: "indexName", Types: fn.Text}
-	count, query := fn.Param{Name: "numberOfNearestNeighbours", Types: fn.Integer}, fn.Param{Name: "query", Types: fn.List | fn.Vector}
-	words, options := fn.Param{Name: "queryString", Types: fn.Text}, fn.Param{Name: "options", Types: fn.Map}
+	count := fn.Param{Name: "numberOfNearestNeighbours", Types: fn.Integer}
+	query := fn.Param{Name: "query", Types: fn.List | fn.Vector}
+	words := fn.Param{Name: "queryString", Types: fn.Text}
+	options := fn.Param{Name: "options", Types: fn.Map}
 	list := []*fn.Procedure{
 		{
 			Name: "db.index.fulltext.listAvailableAnalyzers", Description: "the analysers that a full-text index can have",
@@ -141,7 +143,8 @@ func nearest(c *fn.Context, s graph.Search, vector []float32, k int, yield func(
 	if c.Paged {
 		first++ // which mostly shows that the last hit has no equal
 	}
-	filtered, n := false, graph.Nearest{Vector: vector, K: first, Exact: c.Paged, Charge: c.Charge}
+	filtered := false
+	n := graph.Nearest{Vector: vector, K: first, Exact: c.Paged, Charge: c.Charge}
 	find := func(int) (hits []graph.Hit, more bool, err error) {
 		if filters && !filtered {
 			if among, filtered, err = statement.Prefilter(s.Definition().LabelsOrTypes, s.Cost(n)); err != nil {
@@ -156,7 +159,8 @@ func nearest(c *fn.Context, s graph.Search, vector []float32, k int, yield func(
 		} else {
 			hits, err = s.Nearest(n)
 		}
-		more, n.K = len(hits) == n.K, n.K*widening
+		more = len(hits) == n.K
+		n.K = n.K * widening
 		if c.Paged {
 			hits = byVisibleScore(hits, more)
 		}
@@ -186,13 +190,15 @@ func queryTexts(entity graph.EntityKind) func(*fn.Context, []value.Value, func([
 		if w.Limit == noHits || args[1].IsNull() {
 			return nil
 		}
-		w.Query, w.Charge = args[1].Str(), c.Charge
+		w.Query = args[1].Str()
+		w.Charge = c.Charge
 		find := func(depth int) ([]graph.Hit, bool, error) {
 			w.Limit = depth
 			hits, err := s.Words(w)
 			return hits, depth > 0 && len(hits) == depth, searchFault(err)
 		}
-		if c.Skip = skip; w.Limit > 0 {
+		c.Skip = skip
+		if w.Limit > 0 {
 			w.Limit += skip
 		}
 		return yieldHits(w.Limit, find, hitRows(c, entity, yield))
@@ -218,7 +224,8 @@ func textOptions(c *fn.Context, options value.Value) (w graph.Words, skip int, e
 		switch {
 		case v.IsNull():
 		case name == "analyzer" && v.Kind() == value.KindString:
-			if w.Analyzer = v.Str(); w.Analyzer != "" && !fulltext.HasAnalyzer(w.Analyzer) {
+			w.Analyzer = v.Str()
+			if w.Analyzer != "" && !fulltext.HasAnalyzer(w.Analyzer) {
 				return w, skip, invalid("there is no analyzer %.64q: db.index.fulltext.listAvailableAnalyzers lists all", w.Analyzer)
 			}
 		case name == "skip" && v.Kind() == value.KindInt && v.Int() >= 0:

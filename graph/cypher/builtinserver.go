@@ -76,7 +76,8 @@ func listed(name, description, listing string, columns ...string) *fn.Procedure 
 		if !renamed {
 			of = as
 		}
-		p.Columns, from[i] = append(p.Columns, as), slices.Index(shown.Columns, of)
+		p.Columns = append(p.Columns, as)
+		from[i] = slices.Index(shown.Columns, of)
 	}
 	p.Call = func(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
 		row := make([]value.Value, len(from))
@@ -93,7 +94,8 @@ func listed(name, description, listing string, columns ...string) *fn.Procedure 
 // searched adds an optional argument to a procedure: only rows whose first column contains it are yielded.
 func searched(p *fn.Procedure) *fn.Procedure {
 	all := p.Call
-	p.Params, p.Optional = []fn.Param{{Name: "searchString", Types: fn.Text}}, 1
+	p.Params = []fn.Param{{Name: "searchString", Types: fn.Text}}
+	p.Optional = 1
 	p.Call = func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 		return all(c, nil, func(row []value.Value) error {
 			if !args[0].IsNull() && !strings.Contains(row[0].Str(), strings.ToLower(args[0].Str())) {

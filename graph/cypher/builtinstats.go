@@ -13,7 +13,8 @@ const queriesSection = "QUERIES"
 
 // statisticsProcedures read, reset, stop and resume the statistics of the database's queries.
 func statisticsProcedures() []*fn.Procedure {
-	section, config := fn.Param{Name: "section", Types: fn.Text}, fn.Param{Name: "config", Types: fn.Map}
+	section := fn.Param{Name: "section", Types: fn.Text}
+	config := fn.Param{Name: "config", Types: fn.Map}
 	outcome := []string{"section", "success", "message"}
 	return []*fn.Procedure{{
 		Name: "db.stats.retrieve", Description: "the database's query shapes with their counts and costs, the costliest first", Server: true, Volatile: true,

@@ -117,7 +117,8 @@ func (c *Cache) count(q *Query) {
 	if element == nil || element.Value != q { // evicted while it ran
 		return
 	}
-	if c.bytes += more; weight > c.maxBytes {
+	c.bytes += more
+	if weight > c.maxBytes {
 		c.evict(element)
 	}
 	for c.bytes > c.maxBytes && c.order.Len() > 0 {

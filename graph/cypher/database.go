@@ -32,12 +32,15 @@ func (q *Query) DatabaseCommand(parameters *value.Map) (DatabaseCommand, error) 
 		name = &s.Name
 		source = s.CopyOf
 		capture = s.Capture
-		command.Lenient, command.Replace = s.IfNotExists, s.Replace
+		command.Lenient = s.IfNotExists
+		command.Replace = s.Replace
 	case *ast.AlterDatabase:
 		name, capture = &s.Name, s.Capture
 		command.Lenient = s.IfExists
 	case *ast.DropDatabase:
-		name, command.Lenient, command.Drop = &s.Name, s.IfExists, true
+		name = &s.Name
+		command.Lenient = s.IfExists
+		command.Drop = true
 	}
 	text, badName := exec.SchemaName(name, parameters)
 	copyOf, badSource := exec.SchemaName(source, parameters)
@@ -46,7 +49,9 @@ func (q *Query) DatabaseCommand(parameters *value.Map) (DatabaseCommand, error) 
 		return command, convertError(err)
 	}
 	command.Capture = mode
-	command.Name, command.CopyOf = strings.ToLower(text), strings.ToLower(copyOf) // names of databases have no case in Neo4j, and are lower-case here
+	// names of databases have no case in Neo4j, and are lower-case here
+	command.Name = strings.ToLower(text)
+	command.CopyOf = strings.ToLower(copyOf)
 	return command, nil
 }
 

@@ -79,7 +79,8 @@ func (s *urlSink) Row(_ *graph.Graph, row []value.Value) error {
 	if row[0].Kind() != value.KindString || slices.ContainsFunc(s.urls, func(u FileURL) bool { return u.URL == row[0].Str() }) {
 		return nil
 	}
-	if s.urls = append(s.urls, FileURL{row[0].Str(), s.indirect}); len(s.urls) > MaxFiles {
+	s.urls = append(s.urls, FileURL{row[0].Str(), s.indirect})
+	if len(s.urls) > MaxFiles {
 		return errTooManyURLs
 	}
 	return nil

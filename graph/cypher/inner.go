@@ -33,8 +33,10 @@ func (i *innerQueries) prepare(text string, given []string, pace Checkpoint) (*e
 	}
 	prepared := &exec.Prepared{Query: bound}
 	size := queryOverheadBytes + perTextByte*int64(len(text))
-	if i.bytes += size; i.kept == nil || i.bytes > maxInnerBytes {
-		i.kept, i.bytes = map[string]*exec.Prepared{}, size
+	i.bytes += size
+	if i.kept == nil || i.bytes > maxInnerBytes {
+		i.kept = map[string]*exec.Prepared{}
+		i.bytes = size
 	}
 	if size <= maxInnerBytes {
 		i.kept[text] = prepared

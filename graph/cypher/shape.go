@@ -35,7 +35,8 @@ func (s Shape) Text() (text string, whole uint64) {
 func (q *Query) Shape() Shape {
 	q.shapeOnce.Do(func() {
 		const cut = "…"
-		masked, s := parse.Mask(q.Text()), shapeText{}
+		masked := parse.Mask(q.Text())
+		s := shapeText{}
 		if len(masked) <= maxShapeBytes {
 			s.text = string(masked)
 		} else {

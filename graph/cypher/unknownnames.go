@@ -44,7 +44,8 @@ func appendUnknownNames(list []Notification, q *Query, g *graph.Graph, d *graph.
 		return list
 	}
 	g = g.Untracked() // a warning is no reason for a conflict
-	most, steps := len(list)+maxUnknownNames, maxNearestSteps
+	most := len(list) + maxUnknownNames
+	steps := maxNearestSteps
 	for _, use := range q.bound.Names {
 		if len(list) < most && !knows(g, d, use) {
 			list = append(list, unknownName(q, use, nearestName(g, use, &steps)))
@@ -92,18 +93,21 @@ func nearestName(g *graph.Graph, use bind.NameUse, steps *int) (nearest string) 
 		return ""
 	}
 	within := min(len(name)/3, 3)
-	lowered, buffer := appendLower(make([]byte, 0, maxNearestBytes), name), make([]byte, 0, maxNearestBytes)
+	lowered := appendLower(make([]byte, 0, maxNearestBytes), name)
+	buffer := make([]byte, 0, maxNearestBytes)
 	var names [len(nameKinds)]iter.Seq2[string, bool]
 	names[bind.LabelName], names[bind.TypeName], names[bind.KeyName] = g.Names()
 	for known, used := range names[use.Kind] {
-		if *steps--; *steps < 0 || within < 0 {
+		*steps--
+		if *steps < 0 || within < 0 {
 			break
 		}
 		if !used || len(known) > min(len(name)+within, maxNearestBytes) || len(known) < len(name)-within {
 			continue
 		}
 		d, compared := value.EditDistance(lowered, appendLower(buffer, known), within)
-		if *steps -= compared; d <= within {
+		*steps -= compared
+		if d <= within {
 			nearest, within = known, d-1
 		}
 	}

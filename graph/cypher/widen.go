@@ -32,7 +32,8 @@ func widen[H any](most, depth int, find func(depth int) ([]H, bool, error), id f
 			case err != nil:
 				return err
 			default:
-				if taken++; taken == most {
+				taken++
+				if taken == most {
 					return nil
 				}
 			}

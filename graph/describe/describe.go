@@ -60,7 +60,8 @@ type Pattern struct {
 // Graph samples a version of a graph. It calls pause now and then; the only errors are those of pause.
 func Graph(g *graph.Graph, pause func() error) (Description, error) {
 	var d Description
-	labels, types := d.frequent(Labels(g)), d.frequent(RelationshipTypes(g))
+	labels := d.frequent(Labels(g))
+	types := d.frequent(RelationshipTypes(g))
 	share := shareOf(len(labels) + len(types))
 	for _, counted := range labels {
 		properties := propertySample{g: g, kind: kindName, pause: pause}
@@ -98,7 +99,8 @@ func (d *Description) frequent(counts []NameCount) []NameCount {
 	kept := slices.DeleteFunc(slices.Clone(counts), func(c NameCount) bool { return !d.fits(c.Name) })
 	slices.SortStableFunc(kept, func(a, b NameCount) int { return cmp.Compare(b.Count, a.Count) })
 	if len(kept) > maxDescribed {
-		d.Partial, kept = true, kept[:maxDescribed]
+		d.Partial = true
+		kept = kept[:maxDescribed]
 	}
 	return kept
 }
@@ -118,7 +120,8 @@ func (d *Description) takes(names ...string) bool {
 		if !d.fits(name) {
 			return false
 		}
-		if d.bytes += len(name); d.bytes > maxDescribedBytes {
+		d.bytes += len(name)
+		if d.bytes > maxDescribedBytes {
 			d.Partial = true
 			return false
 		}
@@ -138,7 +141,8 @@ func (d *Description) described(counted NameCount, s *propertySample) Name {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Name, b.Name))
 	})
 	if len(out.Properties) > maxDescribedKeys {
-		d.Partial, out.Properties = true, out.Properties[:maxDescribedKeys]
+		d.Partial = true
+		out.Properties = out.Properties[:maxDescribedKeys]
 	}
 	out.Properties = slices.DeleteFunc(out.Properties, func(p Property) bool { return !d.takes(p.Name) })
 	return out

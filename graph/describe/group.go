@@ -80,7 +80,8 @@ func (s *groups) list() []Group {
 // value. It calls charge for each node, with the memory that it adds; the only errors are those of charge.
 func Nodes(g *graph.Graph, kind func(value.Value) string, charge func(bytes int) error) ([]Group, error) {
 	labels := Labels(g)
-	found, share := groups{g, kind, charge, map[string]*group{}}, shareOf(len(labels))
+	found := groups{g, kind, charge, map[string]*group{}}
+	share := shareOf(len(labels))
 	var has []graph.Label
 	cursor := g.Nodes()
 	for range share {
@@ -88,7 +89,8 @@ func Nodes(g *graph.Graph, kind func(value.Value) string, charge func(bytes int)
 		if !more {
 			break
 		}
-		if has = g.NodeLabels(id, has[:0]); len(has) == 0 {
+		has = g.NodeLabels(id, has[:0])
+		if len(has) == 0 {
 			sample, err := found.ofNode(id, nil, g.Meta().Nodes <= share)
 			if err == nil {
 				err = sample.node(id)
@@ -123,7 +125,8 @@ func Nodes(g *graph.Graph, kind func(value.Value) string, charge func(bytes int)
 // Relationships samples the relationships of every type like Nodes.
 func Relationships(g *graph.Graph, kind func(value.Value) string, charge func(bytes int) error) ([]Group, error) {
 	types := RelationshipTypes(g)
-	found, share := groups{g, kind, charge, map[string]*group{}}, shareOf(len(types))
+	found := groups{g, kind, charge, map[string]*group{}}
+	share := shareOf(len(types))
 	for _, t := range types {
 		sample, err := found.of(t.Name, func() []string { return []string{t.Name} }, t.Count <= share)
 		if err != nil {

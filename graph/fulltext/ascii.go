@@ -31,7 +31,10 @@ var letterKinds = func() (kinds [256]letterKind) {
 	for r := range 10 {
 		kinds['0'+r] = digit
 	}
-	kinds['_'], kinds[':'], kinds[','], kinds[';'] = joint, amongLetters, amongDigits, amongDigits
+	kinds['_'] = joint
+	kinds[':'] = amongLetters
+	kinds[','] = amongDigits
+	kinds[';'] = amongDigits
 	kinds['.'], kinds['\''] = amongEither, amongEither
 	return kinds
 }()
@@ -95,7 +98,8 @@ func wordEnd(text []byte, at int) int {
 		if at+1 == len(text) {
 			return at
 		}
-		before, after := letterKinds[text[at-1]], letterKinds[text[at+1]]
+		before := letterKinds[text[at-1]]
+		after := letterKinds[text[at+1]]
 		if before != after || !(before == letter && kind != amongDigits || before == digit && kind != amongLetters) {
 			return at
 		}

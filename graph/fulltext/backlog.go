@@ -53,6 +53,8 @@ func (b *backlog) drain(words int, take func(word int32, p posting) error) error
 			return err
 		}
 	}
-	b.texts, b.postings, b.positions = b.texts[:0], b.postings[:0], b.positions[:0]
+	b.texts = b.texts[:0]
+	b.postings = b.postings[:0]
+	b.positions = b.positions[:0]
 	return nil
 }

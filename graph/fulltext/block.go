@@ -136,7 +136,8 @@ func (b *block) find(id uint64) spot {
 		frequency, m := binary.Uvarint(b.heads[s.distanceEnd:])
 		_, l := binary.Uvarint(b.heads[s.distanceEnd+m:])
 		s.headEnd = s.distanceEnd + m + l
-		if s.id = s.before + distance; s.id >= id {
+		s.id = s.before + distance
+		if s.id >= id {
 			s.postingAfter = true
 			s.place = skip(b.places, 0, frequencies)
 			s.placeEnd = skip(b.places, s.place, int(frequency))
@@ -145,7 +146,8 @@ func (b *block) find(id uint64) spot {
 		frequencies += int(frequency)
 		s.before = s.id
 	}
-	s.head, s.place = len(b.heads), len(b.places)
+	s.head = len(b.heads)
+	s.place = len(b.places)
 	return s
 }
 
@@ -180,8 +182,10 @@ func (b *block) remove(id uint64) bool {
 	frequency, n := binary.Uvarint(b.heads[s.distanceEnd:])
 	length, _ := binary.Uvarint(b.heads[s.distanceEnd+n:])
 	b.places = slices.Delete(b.places, s.place, s.placeEnd)
-	if b.count--; s.headEnd == len(b.heads) {
-		b.heads, b.last = b.heads[:s.head], s.before
+	b.count--
+	if s.headEnd == len(b.heads) {
+		b.heads = b.heads[:s.head]
+		b.last = s.before
 	} else {
 		distance, n := binary.Uvarint(b.heads[s.headEnd:])
 		var buffer [binary.MaxVarintLen64]byte
@@ -199,7 +203,8 @@ func (b *block) hasLike(frequency, length uint64) bool {
 		at = skip(b.heads, at, 1)
 		f, n := binary.Uvarint(b.heads[at:])
 		l, m := binary.Uvarint(b.heads[at+n:])
-		if at += n + m; f == frequency && l == length {
+		at += n + m
+		if f == frequency && l == length {
 			return true
 		}
 	}
@@ -225,7 +230,10 @@ func (b *block) split(token uint64) (right *block, first uint64) {
 	right.heads = binary.AppendUvarint(make([]byte, 0, len(b.heads)-s.head+room), s.id)
 	right.heads = append(right.heads, b.heads[s.distanceEnd:]...)
 	right.places = append(make([]byte, 0, len(b.places)-s.place+room), b.places[s.place:]...)
-	b.heads, b.places, b.last, b.count = b.heads[:s.head], b.places[:s.place], s.before, b.count/2
+	b.heads = b.heads[:s.head]
+	b.places = b.places[:s.place]
+	b.last = s.before
+	b.count = b.count / 2
 	b.clip()
 	b.limit()
 	right.limit()
@@ -252,6 +260,7 @@ func (b *block) join(right *block) {
 	b.heads = binary.AppendUvarint(b.heads, first-b.last)
 	b.heads = append(b.heads, right.heads[n:]...)
 	b.places = append(b.places, right.places...)
-	b.last, b.count = right.last, b.count+right.count
+	b.last = right.last
+	b.count += right.count
 	b.limit()
 }

@@ -16,7 +16,8 @@ type weight struct {
 
 // rarity returns the inverse document frequency of a word that count entities have.
 func (f *field) rarity(count uint64) float64 {
-	with, all := float64(count), float64(f.entities.count)
+	with := float64(count)
+	all := float64(f.entities.count)
 	return math.Log(1 + (all-with+0.5)/(with+0.5))
 }
 

@@ -102,7 +102,8 @@ func (b *Builder) gather(field int, text []byte) (number int32, ok bool) {
 	if ok || b.room == 0 || len(text) > maxGatheredBytes {
 		return number, ok
 	}
-	number, b.room = int32(len(b.gathered)), b.room-1
+	number = int32(len(b.gathered))
+	b.room--
 	b.gathered = append(b.gathered, gatheredWord{field, string(text), &list{token: b.token}})
 	if short {
 		numbers.short[key] = number

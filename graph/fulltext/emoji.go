@@ -20,7 +20,9 @@ func (t *wordsAndEmoji) Tokenize(text []byte) analysis.TokenStream {
 	for at := 0; at < len(text); from, to = nextEmoji(text, at) {
 		if at < from {
 			for _, token := range t.words.Tokenize(text[at:from]) {
-				token.Start, token.End, token.Position = at+token.Start, at+token.End, len(stream)+1
+				token.Start = at + token.Start
+				token.End = at + token.End
+				token.Position = len(stream) + 1
 				stream = append(stream, token)
 			}
 		}
@@ -88,7 +90,8 @@ func emojiEnd(text []byte, start int) int {
 		}
 		for accept(0xe0020, 0xe007f) { // tags, as in the flag of Wales
 		}
-		if end = at; !accept(zeroWidthJoiner, zeroWidthJoiner) {
+		end = at
+		if !accept(zeroWidthJoiner, zeroWidthJoiner) {
 			return end
 		}
 	}

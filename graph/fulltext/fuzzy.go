@@ -119,7 +119,8 @@ func (d *distance) to(text []byte) (edits, far int) {
 	d.last = d.last[:at]
 	for read < len(text) {
 		r, size := utf8.DecodeRune(text[read:])
-		d.last, read = append(d.last, r), read+size
+		d.last = append(d.last, r)
+		read += size
 		if d.fillRow() > d.most {
 			return d.most + 1, read
 		}

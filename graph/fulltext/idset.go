@@ -43,7 +43,8 @@ func (s *idSet) add(ids []uint64) {
 			s.list = append(s.list, at)
 		default:
 			if seen := &s.recent[at*oddMultiplier>>32*uint64(len(s.recent))>>32]; *seen != at+1 {
-				*seen, s.list = at+1, append(s.list, at)
+				*seen = at + 1
+				s.list = append(s.list, at)
 			}
 		}
 	}
@@ -76,7 +77,8 @@ func (s *idSet) reserve(n int) bool {
 	if !s.meter.take((room - cap(s.list)) * 2 * idBytes) {
 		return false
 	}
-	if s.list = append(make([]uint64, 0, room), s.list...); room > s.entities {
+	s.list = append(make([]uint64, 0, room), s.list...)
+	if room > s.entities {
 		s.recent = make([]uint64, room)
 	}
 	return true
@@ -98,7 +100,8 @@ func (s *idSet) radixSort() {
 	if to == nil {
 		to = make([]uint64, len(from))
 	}
-	length, most := bits.Len64(s.span|1), min(radixBits, bits.Len(uint(len(from)))+1)
+	length := bits.Len64(s.span | 1)
+	most := min(radixBits, bits.Len(uint(len(from)))+1)
 	passes := (length + most - 1) / most
 	width := (length + passes - 1) / passes
 	for pass := range passes {
@@ -115,7 +118,9 @@ func (s *idSet) radixSort() {
 // sortByDigit is one pass of a radix sort.
 func sortByDigit(to, from []uint64, shift uint, mask uint64) {
 	var starts [1 << radixBits]uint32
-	shift, mask = shift%64, mask%(1<<radixBits) // spares the checks in the loops
+	// spares the checks in the loops
+	shift = shift % 64
+	mask = mask % (1 << radixBits)
 	for _, at := range from {
 		starts[at>>shift&mask]++
 	}

@@ -65,7 +65,8 @@ func language(split analysis.Tokenizer, name, title, code, stopWords string, for
 		if split != nil {
 			a.words.Tokenizer = split
 		}
-		a.info.Name, a.info.Description = name, "stems of "+title+" words, without stop words"
+		a.info.Name = name
+		a.info.Description = "stems of " + title + " words, without stop words"
 		return a
 	})}
 }

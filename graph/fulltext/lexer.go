@@ -156,7 +156,8 @@ func (l *lexer) run(belongs func(rune) bool) (string, error) {
 	from := l.at
 	for ; l.at < len(l.text); l.at++ {
 		if l.text[l.at] == '\\' {
-			if l.at++; l.at == len(l.text) {
+			l.at++
+			if l.at == len(l.text) {
 				return "", l.fail(l.at-1, "there is nothing after the backslash")
 			}
 		} else if !belongs(l.text[l.at]) {
@@ -263,7 +264,8 @@ func unescape(text string) string {
 	var plain strings.Builder
 	escaped := false
 	for _, r := range text {
-		if escaped = r == '\\' && !escaped; !escaped {
+		escaped = r == '\\' && !escaped
+		if !escaped {
 			plain.WriteRune(r)
 		}
 	}

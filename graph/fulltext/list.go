@@ -88,7 +88,8 @@ func (l *list) lastOfBlocks(id uint64, n int) uint64 {
 	from, _ := l.at(id)
 	blocks := btree.From(&l.blocks, from)
 	for _, b, ok := btree.Next(&blocks); ok; _, b, ok = btree.Next(&blocks) {
-		if n--; n == 0 {
+		n--
+		if n == 0 {
 			return b.last
 		}
 	}
@@ -116,7 +117,8 @@ func (l *list) add(p posting, token uint64) {
 		return
 	case found.count == blockSize && found == l.tail && p.id > found.last:
 		btree.Set(&l.blocks, from, found, token)
-		l.tail, l.from = newBlock(p, token), p.id
+		l.tail = newBlock(p, token)
+		l.from = p.id
 		l.bytes += l.tail.size()
 		return
 	}
@@ -166,7 +168,8 @@ func (l *list) remove(id, token uint64) bool {
 	}
 	b.heads, b.places = trim(b.heads), trim(b.places)
 	l.bytes += b.size() - before
-	if l.count--; l.count == 0 {
+	l.count--
+	if l.count == 0 {
 		*l = list{token: l.token}
 		return true
 	}
@@ -176,7 +179,8 @@ func (l *list) remove(id, token uint64) bool {
 	if b.count < fewest && btree.Len(&l.blocks) > 0 {
 		l.shrink(from, b, token)
 	}
-	if l.removals++; uint64(l.removals) > btree.Len(&l.blocks) {
+	l.removals++
+	if uint64(l.removals) > btree.Len(&l.blocks) {
 		l.limit()
 	}
 	return true
@@ -185,7 +189,8 @@ func (l *list) remove(id, token uint64) bool {
 // limit sets the bound anew, so that searches do not reckon with the scores of removed postings. It visits each block, which
 // one removal pays for.
 func (l *list) limit() {
-	l.bound, l.removals = l.tail.bound, 0
+	l.bound = l.tail.bound
+	l.removals = 0
 	if btree.Len(&l.blocks) == 0 {
 		return
 	}

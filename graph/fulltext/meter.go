@@ -21,7 +21,8 @@ func (m *meter) take(bytes int) bool {
 
 // poll reports whether the search may go on. It is called for each block, or for as much work.
 func (m *meter) poll() bool {
-	if m.polls++; m.polls%pollEvery == 0 {
+	m.polls++
+	if m.polls%pollEvery == 0 {
 		return m.take(0)
 	}
 	return m.err == nil
@@ -32,7 +33,8 @@ const stepsPerCharge = 1 << 14
 
 // spend counts steps of work whose amount depends on the query, and reports whether the search may go on.
 func (m *meter) spend(steps int) bool {
-	if m.steps += steps; m.steps >= stepsPerCharge {
+	m.steps += steps
+	if m.steps >= stepsPerCharge {
 		m.steps = 0
 		return m.take(0)
 	}

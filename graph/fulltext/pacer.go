@@ -15,7 +15,8 @@ func (p *Pacer) Step(steps int) error {
 	if p == nil || p.Pause == nil {
 		return nil
 	}
-	if p.steps += steps; p.steps < stepsPerPause {
+	p.steps += steps
+	if p.steps < stepsPerPause {
 		return nil
 	}
 	p.steps = 0

@@ -54,7 +54,8 @@ func (p *page) size() uint64 {
 
 // trim frees the room that removals have left.
 func (p *page) trim() {
-	if p.data = trim(p.data); cap(p.lists) > 2*len(p.lists)+1 {
+	p.data = trim(p.data)
+	if cap(p.lists) > 2*len(p.lists)+1 {
 		p.lists = append([]numbered(nil), p.lists...)
 	}
 }
@@ -83,7 +84,8 @@ func (p *page) text(i int) (text []byte, at int) {
 // find returns the number of the first word that is not below text, and whether it is text.
 func (p *page) find(text []byte) (int, bool) {
 	return slices.BinarySearchFunc(p.starts, text, func(start uint16, text []byte) int {
-		length, n := uint64(p.data[start]), 1
+		length := uint64(p.data[start])
+		n := 1
 		if length >= 0x80 {
 			length, n = binary.Uvarint(p.data[start:])
 		}
@@ -129,7 +131,8 @@ func (p *page) insert(i int, text []byte) {
 func (p *page) remove(i int) {
 	p.setList(i, nil)
 	_, at := p.text(i)
-	from, end := int(p.starts[i]), at+1+int(p.data[at])
+	from := int(p.starts[i])
+	end := at + 1 + int(p.data[at])
 	p.data = slices.Delete(p.data, from, end)
 	p.starts = slices.Delete(p.starts, i, i+1)
 	p.shift(i, from-end, -1)
@@ -196,7 +199,8 @@ func (p *page) split(token uint64) *page {
 
 // join appends the words of the page that follows.
 func (p *page) join(right *page) {
-	words, size := len(p.starts), len(p.data)
+	words := len(p.starts)
+	size := len(p.data)
 	p.data = append(grow(p.data, len(right.data)), right.data...)
 	for _, start := range right.starts {
 		p.starts = append(p.starts, start+uint16(size))

@@ -215,7 +215,8 @@ func (p *parser) clause(in scope) (node, error) {
 	if !ok {
 		return p.term(in)
 	}
-	if p.depth++; p.depth > maxDepth {
+	p.depth++
+	if p.depth > maxDepth {
 		return nil, fail(open, "groups are nested deeper than %d", maxDepth)
 	}
 	n, err := p.query(in)
@@ -304,7 +305,8 @@ func (p *parser) leaf(t token, in scope, tilde token, fuzzy bool) (node, error) 
 
 // each returns a node that matches what one of the fields matches.
 func (p *parser) each(t token, in scope, one func(field int) node) (node, error) {
-	if p.parts += max(len(in.fields), 1); p.parts > maxParts {
+	p.parts += max(len(in.fields), 1)
+	if p.parts > maxParts {
 		return nil, fail(t, "the query has more than %d parts", maxParts)
 	}
 	nodes := make([]node, len(in.fields))
@@ -340,7 +342,8 @@ func (p *parser) phrase(t token, in scope, tilde token, sloppy bool) (node, erro
 	if len(words) == 0 {
 		return nil, nil
 	}
-	if p.parts += len(words) * max(len(in.fields), 1); p.parts > maxParts {
+	p.parts += len(words) * max(len(in.fields), 1)
+	if p.parts > maxParts {
 		return nil, fail(t, "the query has more than %d parts", maxParts)
 	}
 	if len(words) == 1 {

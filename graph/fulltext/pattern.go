@@ -73,7 +73,8 @@ func prefixPattern(prefix string) pattern {
 }
 
 func (p *parser) rangePattern(s span) pattern {
-	from, to := p.analyzer.form(unescape(s.from)), p.analyzer.form(unescape(s.to))
+	from := p.analyzer.form(unescape(s.from))
+	to := p.analyzer.form(unescape(s.to))
 	if s.from == "*" && !s.fromQuoted {
 		from, s.withFrom = "", true
 	}
@@ -102,7 +103,8 @@ func (p *parser) wildcards(text string) []rune {
 			literal = text[:i]
 		}
 		all = append(all, []rune(p.analyzer.form(unescape(literal)))...)
-		if text = text[len(literal):]; text != "" {
+		text = text[len(literal):]
+		if text != "" {
 			wildcard := anyRune
 			if text[0] == '*' {
 				wildcard = anyRunes

@@ -110,7 +110,8 @@ func (s *phraseScorer) count() bool {
 		if !s.meter.spend(n) {
 			return false
 		}
-		r.places, r.at = r.positions(r.places[:0]), 0
+		r.places = r.positions(r.places[:0])
+		r.at = 0
 	}
 	if s.slop == 0 {
 		s.frequency = float64(s.exact())
@@ -122,10 +123,12 @@ func (s *phraseScorer) count() bool {
 
 // limit returns the highest score that the current entity can have by the frequencies of the words.
 func (s *phraseScorer) limit() float64 {
-	rarest, all := uint32(math.MaxUint32), uint32(0)
+	rarest := uint32(math.MaxUint32)
+	all := uint32(0)
 	for i := range s.words {
 		frequency := s.words[i].frequencies[s.words[i].reader.at]
-		rarest, all = min(rarest, frequency), all+frequency
+		rarest = min(rarest, frequency)
+		all += frequency
 	}
 	if s.slop > 0 {
 		rarest = all
@@ -138,7 +141,8 @@ func (s *phraseScorer) limit() float64 {
 func (s *phraseScorer) exact() (found int) {
 	first := &s.words[0]
 	for ; first.at < len(first.places) && s.meter.spend(len(s.words)); first.at++ {
-		start, all := first.start(), true
+		start := first.start()
+		all := true
 		for i := 1; i < len(s.words) && all; i++ {
 			r := &s.words[i]
 			for r.at < len(r.places) && r.start() < start {
@@ -224,7 +228,8 @@ func (s *phraseScorer) separate() bool {
 	for i := range s.words {
 		r := &s.words[i]
 		for s.meter.spend(i+1) && s.collides(i, i) {
-			if r.at++; r.at == len(r.places) {
+			r.at++
+			if r.at == len(r.places) {
 				return false
 			}
 		}

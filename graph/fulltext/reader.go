@@ -38,14 +38,20 @@ func (r *reader) open(p postings, m *meter) {
 	if r.meter == nil {
 		m.take(readerBytes)
 	}
-	r.meter, r.block, r.id = m, nil, 0
+	r.meter = m
+	r.block = nil
+	r.id = 0
 	if p.list == nil {
 		r.packed = unpack(p.small)
-		r.tail, r.limit = &r.packed, &r.packed.bound
-		r.blocks, r.next = btree.Tree[uint64, *block]{}, btree.Cursor[uint64, *block]{}
+		r.tail = &r.packed
+		r.limit = &r.packed.bound
+		r.blocks = btree.Tree[uint64, *block]{}
+		r.next = btree.Cursor[uint64, *block]{}
 		return
 	}
-	r.blocks, r.tail, r.limit = p.list.blocks, p.list.tail, &p.list.bound
+	r.blocks = p.list.blocks
+	r.tail = p.list.tail
+	r.limit = &p.list.bound
 	r.next = btree.From(&r.blocks, 0)
 }
 
@@ -97,27 +103,40 @@ func (r *reader) find(id uint64) bool {
 
 // decode reads the heads of the block.
 func (r *reader) decode() {
-	r.at, r.place, r.placeIndex = 0, 0, 0
-	id, at, data := uint64(0), 0, r.block.heads
+	r.at = 0
+	r.place = 0
+	r.placeIndex = 0
+	id := uint64(0)
+	at := 0
+	data := r.block.heads
 	for i := range r.block.count {
 		if at+2 < len(data) && data[at]|data[at+1]|data[at+2] < 0x80 {
 			id += uint64(data[at])
-			r.ids[i], r.frequencies[i], r.lengths[i] = id, uint32(data[at+1]), uint32(data[at+2])
+			r.ids[i] = id
+			r.frequencies[i] = uint32(data[at+1])
+			r.lengths[i] = uint32(data[at+2])
 			at += 3
 			continue
 		}
-		distance, n := uint64(data[at]&0x7f)|uint64(data[at+1])<<7, 2 // as between most ids that lie apart
+		// as between most ids that lie apart
+		distance := uint64(data[at]&0x7f) | uint64(data[at+1])<<7
+		n := 2
 		if data[at] < 0x80 || data[at+1] >= 0x80 {
 			distance, n = binary.Uvarint(data[at:])
 		}
-		if id += distance; data[at+n]|data[at+n+1] < 0x80 {
-			r.ids[i], r.frequencies[i], r.lengths[i] = id, uint32(data[at+n]), uint32(data[at+n+1])
+		id += distance
+		if data[at+n]|data[at+n+1] < 0x80 {
+			r.ids[i] = id
+			r.frequencies[i] = uint32(data[at+n])
+			r.lengths[i] = uint32(data[at+n+1])
 			at += n + 2
 			continue
 		}
 		frequency, m := binary.Uvarint(data[at+n:])
 		length, o := binary.Uvarint(data[at+n+m:])
-		r.ids[i], r.frequencies[i], r.lengths[i] = id, uint32(frequency), uint32(length)
+		r.ids[i] = id
+		r.frequencies[i] = uint32(frequency)
+		r.lengths[i] = uint32(length)
 		at += n + m + o
 	}
 }
@@ -129,7 +148,8 @@ func (r *reader) positions(dst []uint32) []uint32 {
 		before += int(r.frequencies[r.placeIndex])
 	}
 	r.place = skip(r.block.places, r.place, before)
-	position, at := uint32(0), r.place
+	position := uint32(0)
+	at := r.place
 	for range r.frequencies[r.at] {
 		distance, n := binary.Uvarint(r.block.places[at:])
 		at += n

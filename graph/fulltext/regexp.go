@@ -59,7 +59,9 @@ func regexpError(t token, err error) error {
 // translateRegexp writes a regular expression of Lucene in Go's syntax.
 func translateRegexp(t token) (string, error) {
 	var out strings.Builder
-	escaped, inClass, quoted := false, false, false
+	escaped := false
+	inClass := false
+	quoted := false
 	for i, r := range []rune(t.text) {
 		switch {
 		case quoted && r != '"':

@@ -52,7 +52,10 @@ func (s *wordsScorer) fillSparse(words []*wordScorer, last uint64) {
 		s.sparse.entries[0].id = end
 	}
 	w := s.sparse
-	w.from, w.last, w.rest, w.used = s.at, last, s.needed, 0
+	w.from = s.at
+	w.last = last
+	w.rest = s.needed
+	w.used = 0
 	w.shift = max(0, bits.Len64(last-s.at)-bucketBits)
 	for _, word := range words {
 		w.add(word, s.grid)
@@ -75,7 +78,8 @@ func (w *sparseWindow) add(s *wordScorer, g grid) {
 			e.score += g.round(s.score())
 		} else {
 			w.used++
-			w.entries[w.used], *link = sparseEntry{s.id, g.round(s.score()), *link}, w.used
+			w.entries[w.used] = sparseEntry{s.id, g.round(s.score()), *link}
+			*link = w.used
 		}
 		if s.at+1 < s.block.count {
 			s.at++

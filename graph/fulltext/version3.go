@@ -118,7 +118,9 @@ func (t *withUnspacedScripts) Tokenize(text []byte) (stream analysis.TokenStream
 		from := at + prefixLength(text[at:], func(r rune) bool { return !isUnspaced(r) })
 		to := from + prefixLength(text[from:], isUnspaced)
 		for _, token := range t.rest.Tokenize(text[at:from:from]) {
-			token.Start, token.End, token.Position = at+token.Start, at+token.End, len(stream)+1
+			token.Start = at + token.Start
+			token.End = at + token.End
+			token.Position = len(stream) + 1
 			if first, _ := utf8.DecodeRune(token.Term); t.pairsHangul && unicode.Is(unicode.Hangul, first) {
 				token.Type = analysis.Ideographic
 			}

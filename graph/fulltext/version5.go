@@ -16,7 +16,9 @@ var fifthAnalyzers = []analyzerEntry{
 		a.forms = append(a.forms, plain)
 	}),
 	revised("brazilian", func(a *analyzer) {
-		plain, lower, stem := rewritten(withoutPortugueseAccents.Replace), a.words.TokenFilters[0], a.words.TokenFilters[2]
+		plain := rewritten(withoutPortugueseAccents.Replace)
+		lower := a.words.TokenFilters[0]
+		stem := a.words.TokenFilters[2]
 		a.info.StopWords = strings.Fields(brazilianStopWords)
 		a.words.TokenFilters = []analysis.TokenFilter{lower, withoutWords(a.info.StopWords), plain, rewritten(accentSuffix), stem, plain}
 		a.forms = append(a.forms, plain)

@@ -30,7 +30,8 @@ func (w *window) next(id uint64) bool {
 	i := at / 64
 	left := w.found[i] >> (at % 64) << (at % 64)
 	for left == 0 {
-		if i++; i == len(w.found) {
+		i++
+		if i == len(w.found) {
 			return false
 		}
 		left = w.found[i]
@@ -50,7 +51,8 @@ func (s *wordsScorer) fill(words []*wordScorer) {
 		s.window = new(window)
 	}
 	w := s.window
-	w.from, w.rest = s.at/windowSize*windowSize, s.needed
+	w.from = s.at / windowSize * windowSize
+	w.rest = s.needed
 	clear(w.found[:])
 	clear(w.scores[:])
 	for _, word := range words {

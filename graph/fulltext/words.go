@@ -43,7 +43,8 @@ type occurrence struct {
 
 // split returns the words of the texts of one field.
 func (s *splitter) split(a *analyzer, field int, texts []Text, pacer *Pacer) (found fieldWords, err error) {
-	s.text, s.tokens = s.text[:0], s.tokens[:0]
+	s.text = s.text[:0]
+	s.tokens = s.tokens[:0]
 	for _, t := range texts {
 		if t.Field != field {
 			continue
@@ -67,9 +68,12 @@ func (s *splitter) group(tokens []occurrence) []word {
 		return nil
 	}
 	n := len(tokens)
-	s.words, s.positions = slices.Grow(s.words, n), slices.Grow(s.positions, n)
+	s.words = slices.Grow(s.words, n)
+	s.positions = slices.Grow(s.positions, n)
 	s.numbers = append(s.numbers[:0], make([]int32, 2*n+2<<bits.Len(uint(n)))...)
-	words, numbers, counts := s.words, s.numbers[:n], s.numbers[n:2*n]
+	words := s.words
+	numbers := s.numbers[:n]
+	counts := s.numbers[n : 2*n]
 	table := s.numbers[2*n:] // the numbers of the words by their hashes, from 1
 	for i, token := range tokens {
 		if len(token.text) == 0 || len(token.text) > maxWordBytes {
@@ -90,7 +94,8 @@ func (s *splitter) group(tokens []occurrence) []word {
 	}
 	positions := s.positions[:n]
 	for i := range words {
-		words[i].positions, positions = positions[:0:counts[i]], positions[counts[i]:]
+		words[i].positions = positions[:0:counts[i]]
+		positions = positions[counts[i]:]
 	}
 	for i, token := range tokens {
 		if n := numbers[i]; n >= 0 {

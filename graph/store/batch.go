@@ -93,7 +93,8 @@ func (b *Batch) set(key, value []byte) {
 	if kindPrefix(key) != b.run {
 		b.endRun()
 	}
-	b.run, b.runBytes = kindPrefix(key), b.runBytes+len(key)+len(value)
+	b.run = kindPrefix(key)
+	b.runBytes = b.runBytes + len(key) + len(value)
 }
 
 func (b *Batch) endRun() {
@@ -111,7 +112,8 @@ func (b *Batch) delete(key []byte) {
 func (b *Batch) deleteRange(prefix []byte) { b.deleteBetween(prefix, after(prefix)) }
 
 func (b *Batch) deleteBetween(first, end []byte) {
-	b.changed, b.drops = math.MaxUint64, true
+	b.changed = math.MaxUint64
+	b.drops = true
 	if b.err == nil {
 		b.err = batchOf(b).DeleteRange(first, end, nil)
 	}

@@ -53,7 +53,8 @@ func (c *cuts) wrote(prefix kindPrefix, sizeBytes int) {
 func policyOf(c *cuts) pebble.SpanPolicyFunc {
 	return func(start []byte) (policy pebble.SpanPolicy, end []byte, err error) {
 		c.mu.Lock()
-		sampled, fences := slices.Clone(c.sampled), c.fences
+		sampled := slices.Clone(c.sampled)
+		fences := c.fences
 		c.mu.Unlock()
 		end = nextBorder(sampled, start)
 		if bytes.Compare(start, []byte{partTenant}) < 0 {

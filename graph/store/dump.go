@@ -19,7 +19,8 @@ const dumpCacheBytes = 4 << 20
 // zero, the databases of other tenants are left out.
 func Dump(dir string, o Options, only tenancy.ID, visit Visit) (err error) {
 	p := pebbleOptions(o, newHealth(o))
-	p.ReadOnly, p.CacheSize = true, dumpCacheBytes
+	p.ReadOnly = true
+	p.CacheSize = dumpCacheBytes
 	db, err := pebble.Open(dir, p)
 	if err != nil {
 		return failure("dump", err)
@@ -56,7 +57,8 @@ func (s *Store) Fill(records func(put Visit) error) error {
 		if _, err := DecodeKey(key); err != nil {
 			return err
 		}
-		if b.set(key, value); b.Len() < fillBatchBytes {
+		b.set(key, value)
+		if b.Len() < fillBatchBytes {
 			return nil
 		}
 		full := b

@@ -151,7 +151,8 @@ func stepAround(tables []tableSpan, done gap, key []byte) (from, to gap) {
 			}
 			continue
 		}
-		if last = t.last; t.level < bottomLevel {
+		last = t.last
+		if t.level < bottomLevel {
 			upper += t.sizeBytes
 		} else if bottom += t.sizeBytes; bottom >= smallTableBytes {
 			break
@@ -160,7 +161,8 @@ func stepAround(tables []tableSpan, done gap, key []byte) (from, to gap) {
 			break
 		}
 	}
-	if from = done; bytes.Compare(before, done.end()) > 0 {
+	from = done
+	if bytes.Compare(before, done.end()) > 0 {
 		from = gapAfter(before)
 	}
 	return from, gapAfter(last)
@@ -171,12 +173,16 @@ func (p purge) rewriteResidue(ctx context.Context) error {
 	tables, err := p.tables(true)
 	tables = slices.DeleteFunc(tables, func(t tableSpan) bool { return t.level < bottomLevel })
 	for from := gapAfter(nil); err == nil && len(tables) > 0; {
-		count, residue, sizeBytes := 0, false, uint64(0)
+		count := 0
+		residue := false
+		sizeBytes := uint64(0)
 		for _, t := range tables {
 			if !t.residue && t.sizeBytes >= smallTableBytes || sizeBytes >= purgeStepBytes {
 				break
 			}
-			count, residue, sizeBytes = count+1, residue || t.residue, sizeBytes+t.sizeBytes
+			count++
+			residue = residue || t.residue
+			sizeBytes += t.sizeBytes
 		}
 		count = max(count, 1)
 		to := gapAfter(tables[count-1].last)
@@ -223,7 +229,8 @@ func (p purge) compact(ctx context.Context, from, to gap, force bool) error {
 func (p purge) awaitDeletions(ctx context.Context) error {
 	names, err := p.fs.List(p.dir)
 	for ; err == nil; err = pause(ctx, purgePoll) {
-		if names, err = p.unlisted(names); len(names) == 0 {
+		names, err = p.unlisted(names)
+		if len(names) == 0 {
 			break
 		}
 	}

@@ -124,8 +124,10 @@ func evenGaps(tables []tableSpan) (gaps []gap) {
 		total += t.sizeBytes
 	}
 	for _, t := range slices.SortedFunc(slices.Values(tables), byLastKey) {
-		if part += t.sizeBytes; part >= max(total/splitPieces, minPieceBytes) {
-			gaps, part = append(gaps, gapAfter(t.last)), 0
+		part += t.sizeBytes
+		if part >= max(total/splitPieces, minPieceBytes) {
+			gaps = append(gaps, gapAfter(t.last))
+			part = 0
 		}
 	}
 	return gaps

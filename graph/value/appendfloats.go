@@ -10,7 +10,8 @@ import (
 func (v *Vector) AppendFloat32(dst []float32) []float32 {
 	n := v.Len()
 	dst = slices.Grow(dst, n)[:len(dst)+n]
-	to, packed := dst[len(dst)-n:], v.coordinates
+	to := dst[len(dst)-n:]
+	packed := v.coordinates
 	if v.typ != Float32 {
 		for i := range to {
 			to[i] = float32(v.At(i))
@@ -27,7 +28,8 @@ func (v *Vector) AppendFloat32(dst []float32) []float32 {
 func (v *Vector) AppendFloat64(dst []float64) []float64 {
 	n := v.Len()
 	dst = slices.Grow(dst, n)[:len(dst)+n]
-	to, packed := dst[len(dst)-n:], v.coordinates
+	to := dst[len(dst)-n:]
+	packed := v.coordinates
 	if v.typ != Float32 {
 		for i := range to {
 			to[i] = v.At(i)
@@ -52,7 +54,8 @@ func AppendFloats(dst []float32, raw []byte) ([]float32, bool) {
 	dst = slices.Grow(dst, n)[:start+n]
 	for to := dst[start:]; len(to) > 0; {
 		read := readFloats(to, items)
-		to, items = to[read:], items[9*read:]
+		to = to[read:]
+		items = items[9*read:]
 		if len(to) == 0 {
 			break
 		}
@@ -98,11 +101,14 @@ func IsEncodedVector(raw []byte) bool {
 func floatItems(raw []byte) (n int, items []byte, ok bool) {
 	switch {
 	case len(raw) > 0 && raw[0]&0xf0 == 0x90:
-		n, items = int(raw[0]&0x0f), raw[1:]
+		n = int(raw[0] & 0x0f)
+		items = raw[1:]
 	case len(raw) > 3 && raw[0] == 0xdc:
-		n, items = int(binary.BigEndian.Uint16(raw[1:])), raw[3:]
+		n = int(binary.BigEndian.Uint16(raw[1:]))
+		items = raw[3:]
 	case len(raw) > 5 && raw[0] == 0xdd:
-		n, items = int(binary.BigEndian.Uint32(raw[1:])), raw[5:]
+		n = int(binary.BigEndian.Uint32(raw[1:]))
+		items = raw[5:]
 	default:
 		return 0, nil, false
 	}

@@ -38,7 +38,8 @@ func Add(a, b Value) (Value, error) {
 	case a.kind == KindNull || b.kind == KindNull:
 		return Null, nil
 	case a.kind == KindInt && b.kind == KindInt:
-		x, y := int64(a.number), int64(b.number)
+		x := int64(a.number)
+		y := int64(b.number)
 		sum := x + y
 		if (sum > x) != (y > 0) && y != 0 {
 			return Null, ErrIntegerOverflow
@@ -86,7 +87,8 @@ func plainText(v Value) string {
 }
 
 func addLists(a, b Value) Value {
-	first, second := itemsOf(&a), itemsOf(&b)
+	first := itemsOf(&a)
+	second := itemsOf(&b)
 	items := make([]Value, len(first)+len(second))
 	moveAll(items, first)
 	moveAll(items[len(first):], second)
@@ -107,7 +109,8 @@ func Sub(a, b Value) (Value, error) {
 	case a.kind == KindNull || b.kind == KindNull:
 		return Null, nil
 	case a.kind == KindInt && b.kind == KindInt:
-		x, y := int64(a.number), int64(b.number)
+		x := int64(a.number)
+		y := int64(b.number)
 		difference := x - y
 		if (difference < x) != (y > 0) && y != 0 {
 			return Null, ErrIntegerOverflow
@@ -153,7 +156,8 @@ func Div(a, b Value) (Value, error) {
 	case a.kind == KindNull || b.kind == KindNull:
 		return Null, nil
 	case a.kind == KindInt && b.kind == KindInt:
-		x, y := int64(a.number), int64(b.number)
+		x := int64(a.number)
+		y := int64(b.number)
 		switch {
 		case y == 0:
 			return Null, ErrDivisionByZero
@@ -175,7 +179,8 @@ func Mod(a, b Value) (Value, error) {
 	case a.kind == KindNull || b.kind == KindNull:
 		return Null, nil
 	case a.kind == KindInt && b.kind == KindInt:
-		x, y := int64(a.number), int64(b.number)
+		x := int64(a.number)
+		y := int64(b.number)
 		switch {
 		case y == 0:
 			return Null, ErrDivisionByZero

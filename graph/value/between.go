@@ -9,7 +9,8 @@ func DurationBetween(a, b Value) (Value, error) {
 		months := s.months()
 		d := Duration{Months: months, Days: s.afterMonths(months).days()}
 		rest := s.afterMonths(months).afterDays(d.Days).seconds()
-		d.Seconds, d.Nanos = rest.Seconds, rest.Nanos
+		d.Seconds = rest.Seconds
+		d.Nanos = rest.Nanos
 		return d
 	})
 }
@@ -83,10 +84,12 @@ func spanOf(a, b Value) (span, error) {
 		x.zone, x.zoned = y.zone, true
 	}
 	s.zone = x.zone
-	s.from, s.preferredFrom = x.local(), x.offset
+	s.from = x.local()
+	s.preferredFrom = x.offset
 	to := y.dateTime()
 	shown := s.zone.ofInstant(to.EpochSeconds, to.Nano)
-	s.to, s.preferredTo = shown.local(), shown.OffsetSeconds
+	s.to = shown.local()
+	s.preferredTo = shown.OffsetSeconds
 	return s, nil
 }
 
@@ -143,10 +146,13 @@ func (s span) afterDays(n int64) span {
 
 // seconds returns the time between the two instants.
 func (s span) seconds() Duration {
-	from, to := s.zone.at(s.from, s.preferredFrom), s.zone.at(s.to, s.preferredTo)
-	seconds, nanos := to.EpochSeconds-from.EpochSeconds, to.Nano-from.Nano
+	from := s.zone.at(s.from, s.preferredFrom)
+	to := s.zone.at(s.to, s.preferredTo)
+	seconds := to.EpochSeconds - from.EpochSeconds
+	nanos := to.Nano - from.Nano
 	if nanos < 0 {
-		seconds, nanos = seconds-1, nanos+NanosPerSecond
+		seconds--
+		nanos += NanosPerSecond
 	}
 	return Duration{Seconds: seconds, Nanos: nanos}
 }

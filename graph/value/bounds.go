@@ -74,7 +74,8 @@ func (v Value) Spread() int64 {
 
 // around returns the depth and spread of a list or map with these values.
 func around(values []Value) (depth uint16, spread uint32) {
-	deepest, bytes := uint16(0), int64(0)
+	deepest := uint16(0)
+	bytes := int64(0)
 	for i := range values {
 		if values[i].kind == KindFloat { // embeddings are long, and Spread is a call
 			bytes += int64(valueBytes)

@@ -34,7 +34,8 @@ func civil(days int64) (year int64, month, day int) {
 	dayOfYear := dayOfEra - (365*yearOfEra + yearOfEra/4 - yearOfEra/100)
 	shifted := (5*dayOfYear + 2) / 153
 	day = int(dayOfYear-(153*shifted+2)/5) + 1
-	month, year = int(shifted)+3, yearOfEra+era*400
+	month = int(shifted) + 3
+	year = yearOfEra + era*400
 	if month > 12 {
 		month, year = month-12, year+1
 	}
@@ -93,7 +94,8 @@ func addMonths(days, months int64) (int64, error) {
 	if !ok {
 		return 0, errDateRange
 	}
-	year, month = floorDiv(total, monthsInYear), int(floorMod(total, monthsInYear))+1
+	year = floorDiv(total, monthsInYear)
+	month = int(floorMod(total, monthsInYear)) + 1
 	if year < MinYear || year > MaxYear {
 		return 0, errDateRange
 	}

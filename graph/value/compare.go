@@ -136,14 +136,17 @@ func compareTemporal(a, b Value) int {
 		x, y := a.Time(), b.Time()
 		return first(compare(x.utcNanos(), y.utcNanos()), compare(x.OffsetSeconds, y.OffsetSeconds))
 	case KindLocalDateTime:
-		x, y := a.LocalDateTime(), b.LocalDateTime()
+		x := a.LocalDateTime()
+		y := b.LocalDateTime()
 		return first(compare(x.EpochSeconds, y.EpochSeconds), compare(x.Nano, y.Nano))
 	case KindDateTime:
-		x, y := a.DateTime(), b.DateTime()
+		x := a.DateTime()
+		y := b.DateTime()
 		return first(compare(x.EpochSeconds, y.EpochSeconds), compare(x.Nano, y.Nano),
 			compare(x.OffsetSeconds, y.OffsetSeconds), compare(x.Zone, y.Zone))
 	default:
-		x, y := a.Duration(), b.Duration()
+		x := a.Duration()
+		y := b.Duration()
 		return first(compareDurations(x, y), compare(x.Months, y.Months), compare(x.Days, y.Days),
 			compare(x.Seconds, y.Seconds), compare(x.Nanos, y.Nanos))
 	}
@@ -170,7 +173,8 @@ func compareDurations(a, b Duration) int {
 // hours. Each product is rounded separately, because processors with fused multiply-add would otherwise give another
 // order.
 func (d Duration) meanSeconds() float64 {
-	months, days := float64(float64(d.Months)*secondsPerMonth), float64(float64(d.Days)*SecondsPerDay)
+	months := float64(float64(d.Months) * secondsPerMonth)
+	days := float64(float64(d.Days) * SecondsPerDay)
 	return float64(months+days) + float64(d.Seconds)
 }
 

@@ -82,7 +82,9 @@ func (f *dateFields) check(hasBase bool) error {
 }
 
 func (f *dateFields) ofMonth(base field) (int64, error) {
-	year, month, day := int64(0), 1, 1
+	year := int64(0)
+	month := 1
+	day := 1
 	if base.given {
 		year, month, day = civil(base.value)
 	}
@@ -102,7 +104,9 @@ func (f *dateFields) ofMonth(base field) (int64, error) {
 const maxWeek = 53
 
 func (f *dateFields) ofWeek(base field) (int64, error) {
-	year, week, day := int64(0), 1, 1
+	year := int64(0)
+	week := 1
+	day := 1
 	if base.given {
 		year, week = isoWeek(base.value)
 		day = weekDay(base.value)
@@ -121,7 +125,9 @@ func (f *dateFields) ofWeek(base field) (int64, error) {
 }
 
 func (f *dateFields) ofQuarter(base field) (int64, error) {
-	year, quarter, day := int64(0), 1, 1
+	year := int64(0)
+	quarter := 1
+	day := 1
 	if base.given {
 		year, _, _ = civil(base.value)
 		quarter, day = dayOfQuarter(base.value)
@@ -224,7 +230,8 @@ func (f *clockFields) fraction() (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	microMost, nanoMost := int64(999_999), int64(999_999_999)
+	microMost := int64(999_999)
+	nanoMost := int64(999_999_999)
 	if f.millisecond.given {
 		microMost, nanoMost = 999, 999_999
 	}

@@ -203,7 +203,8 @@ func (d *decoder) mapOf(n, depth int) (Value, error) {
 	if err := d.step(); err != nil {
 		return Null, err
 	}
-	keys, values := make([]string, 0, min(n, mostAtOnce)), make([]Value, 0, min(n, mostAtOnce))
+	keys := make([]string, 0, min(n, mostAtOnce))
+	values := make([]Value, 0, min(n, mostAtOnce))
 	for i := range n {
 		key, err := d.value(depth + 1)
 		if err != nil {
@@ -216,7 +217,8 @@ func (d *decoder) mapOf(n, depth int) (Value, error) {
 		if err != nil {
 			return Null, err
 		}
-		keys, values = append(keys, key.Str()), append(values, v)
+		keys = append(keys, key.Str())
+		values = append(values, v)
 	}
 	return MapOf(NewMap(keys, values)), nil
 }
@@ -379,7 +381,8 @@ func (d *decoder) skip(depth int) error {
 	d.bytes = d.bytes[skipped:]
 	for items > 0 {
 		if depth < MaxNesting {
-			if items -= d.skipFloats(items); items == 0 {
+			items -= d.skipFloats(items)
+			if items == 0 {
 				break
 			}
 		}

@@ -109,7 +109,8 @@ func (d Duration) negated() (Duration, error) {
 	}
 	n := Duration{-d.Months, -d.Days, -d.Seconds, 0}
 	if d.Nanos > 0 {
-		n.Seconds, n.Nanos = n.Seconds-1, NanosPerSecond-d.Nanos
+		n.Seconds--
+		n.Nanos = NanosPerSecond - d.Nanos
 	}
 	return n, nil
 }

@@ -92,15 +92,19 @@ func ParseDuration(s string) (Value, error) {
 	if len(s) > maxDurationBytes {
 		return Null, unreadable(KindDuration, s)
 	}
-	body, negative := strings.ToUpper(s), false
+	body := strings.ToUpper(s)
+	negative := false
 	if strings.HasPrefix(body, "-") || strings.HasPrefix(body, "+") {
-		negative, body = body[0] == '-', body[1:]
+		negative = body[0] == '-'
+		body = body[1:]
 	}
 	if !strings.HasPrefix(body, "P") || len(body) < 2 {
 		return Null, unreadable(KindDuration, s)
 	}
-	e, ok := newExactDuration(), false
-	if body = body[1:]; len(body) > 4 && digitRun(body) >= 4 && body[4] == '-' {
+	e := newExactDuration()
+	ok := false
+	body = body[1:]
+	if len(body) > 4 && digitRun(body) >= 4 && body[4] == '-' {
 		ok = e.scanDateForm(body)
 	} else if body[0] == 'T' && (strings.Contains(body, ":") || digitRun(body[1:]) == len(body)-1) {
 		ok = e.scanDateForm("0000-00-00" + body)

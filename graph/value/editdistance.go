@@ -8,11 +8,14 @@ import "math"
 // EditDistance returns the distance between a and b, or any number above limit if the distance is above limit. It also returns how
 // many pairs of bytes it compared. It allocates only if b has more than 64 bytes.
 func EditDistance(a, b []byte, limit int) (distance, compared int) {
-	width, cells := len(b)+1, make([]int32, 3*(64+1))
+	width := len(b) + 1
+	cells := make([]int32, 3*(64+1))
 	if 3*width > len(cells) {
 		cells = make([]int32, 3*width)
 	}
-	row, above, twoAbove := cells, cells[width:], cells[2*width:]
+	row := cells
+	above := cells[width:]
+	twoAbove := cells[2*width:]
 	for j := range width {
 		row[j] = int32(j)
 	}
@@ -30,11 +33,16 @@ func EditDistance(a, b []byte, limit int) (distance, compared int) {
 // row[first-1] must be set already. above and twoAbove are the rows for a without its last one and two characters. If
 // twoAbove is nil, a swap counts as two edits (Levenshtein distance).
 func FillEditRow[C byte | rune](row, above, twoAbove []int32, a, b []C, first int) int {
-	n, least := len(a), int32(math.MaxInt32)
+	n := len(a)
+	least := int32(math.MaxInt32)
 	if first == 0 {
-		row[0], least, first = int32(n), int32(n), 1
+		row[0] = int32(n)
+		least = int32(n)
+		first = 1
 	}
-	last, left, swaps := a[n-1], row[first-1], twoAbove != nil && n > 1
+	last := a[n-1]
+	left := row[first-1]
+	swaps := twoAbove != nil && n > 1
 	for j := first; j <= len(b); j++ {
 		edits := above[j-1]
 		if last != b[j-1] {
@@ -43,7 +51,9 @@ func FillEditRow[C byte | rune](row, above, twoAbove []int32, a, b []C, first in
 			}
 			edits = 1 + min(edits, above[j], left)
 		}
-		row[j], left, least = edits, edits, min(least, edits)
+		row[j] = edits
+		left = edits
+		least = min(least, edits)
 	}
 	return int(least)
 }

@@ -26,7 +26,8 @@ func equalLists(a, b Value) Ternary {
 	}
 	all := True
 	for i := range a.Len() {
-		if all = all.And(Equal(a.Item(i), b.Item(i))); all == False {
+		all = all.And(Equal(a.Item(i), b.Item(i)))
+		if all == False {
 			return False
 		}
 	}
@@ -39,7 +40,8 @@ func equalMaps(a, b *Map) Ternary {
 	}
 	all := True
 	for i := range a.Len() {
-		if all = all.And(Equal(a.values[i], b.values[i])); all == False {
+		all = all.And(Equal(a.values[i], b.values[i]))
+		if all == False {
 			return False
 		}
 	}

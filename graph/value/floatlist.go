@@ -44,13 +44,19 @@ func (p PackedFloats) bits(i int) uint64 {
 func (p PackedFloats) Products(q PackedFloats) (pq, pp, qq float64) {
 	for q = q[:len(p)]; len(p) > 2*floatBytes && len(q) > 2*floatBytes; p, q = p[2*floatBytes:], q[2*floatBytes:] {
 		x, y := p.At(0), q.At(0)
-		pq, pp, qq = pq+float64(x*y), pp+float64(x*x), qq+float64(y*y)
+		pq += float64(x * y)
+		pp += float64(x * x)
+		qq += float64(y * y)
 		x, y = p.At(1), q.At(1)
-		pq, pp, qq = pq+float64(x*y), pp+float64(x*x), qq+float64(y*y)
+		pq += float64(x * y)
+		pp += float64(x * x)
+		qq += float64(y * y)
 	}
 	for i := range p.Len() {
 		x, y := p.At(i), q.At(i)
-		pq, pp, qq = pq+float64(x*y), pp+float64(x*x), qq+float64(y*y)
+		pq += float64(x * y)
+		pp += float64(x * x)
+		qq += float64(y * y)
 	}
 	return pq, pp, qq
 }
@@ -67,7 +73,8 @@ func (p PackedFloats) SquaredDistance(q PackedFloats) (sum float64) {
 func (p PackedFloats) unpack() []Value {
 	items := make([]Value, p.Len())
 	for i := range items {
-		items[i].kind, items[i].number = KindFloat, p.bits(i)
+		items[i].kind = KindFloat
+		items[i].number = p.bits(i)
 	}
 	return items
 }

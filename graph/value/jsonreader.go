@@ -79,7 +79,8 @@ func (r *JSONReader) add(key string, v Value) {
 // close returns the map of the innermost object, or nil if that has a duplicate key.
 func (r *JSONReader) close(open int) *Map {
 	keys, values := r.keys[open:], r.values[open:]
-	r.keys, r.values = r.keys[:open], r.values[:open]
+	r.keys = r.keys[:open]
+	r.values = r.values[:open]
 	if len(keys) == 0 {
 		return noEntries
 	}
@@ -98,7 +99,8 @@ func (r *JSONReader) close(open int) *Map {
 func (r *JSONReader) shapeOf(keys []string) *jsonShape {
 	hash, longest := uint(0), 0
 	for _, key := range keys {
-		hash, longest = hash*33+keyHash(key), max(longest, len(key))
+		hash = hash*33 + keyHash(key)
+		longest = max(longest, len(key))
 	}
 	cached := &r.shapes[hash%jsonCacheSlots]
 	if *cached != nil && slices.Equal((*cached).written, keys) {

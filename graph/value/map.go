@@ -67,10 +67,12 @@ func (m *Map) dropEarlier() {
 		if i+1 < len(m.keys) && m.keys[i+1] == m.keys[i] {
 			continue
 		}
-		m.keys[kept], m.values[kept] = m.keys[i], m.values[i]
+		m.keys[kept] = m.keys[i]
+		m.values[kept] = m.values[i]
 		kept++
 	}
-	m.keys, m.values = m.keys[:kept], m.values[:kept]
+	m.keys = m.keys[:kept]
+	m.values = m.values[:kept]
 }
 
 func hasEqualNeighbours(sorted []string) bool {
@@ -102,7 +104,8 @@ type MapBuilder struct {
 // Set adds an entry. Of equal keys, the last one wins.
 func (b *MapBuilder) Set(key string, v Value) {
 	if b.keys == nil {
-		b.keys, b.values = make([]string, 0, fewEntries), make([]Value, 0, fewEntries)
+		b.keys = make([]string, 0, fewEntries)
+		b.values = make([]Value, 0, fewEntries)
 	}
 	b.keys = append(b.keys, key)
 	b.values = append(b.values, v)

@@ -34,7 +34,8 @@ func (p *jsonParser) whole() (Value, error) {
 	if err != nil {
 		return Null, err
 	}
-	if p.space(); p.at < len(p.text) {
+	p.space()
+	if p.at < len(p.text) {
 		return Null, p.fault("something after the value")
 	}
 	return v, nil
@@ -165,7 +166,8 @@ func (p *jsonParser) object(depth int) (Value, error) {
 		if err != nil {
 			return Null, err
 		}
-		if p.space(); p.peek() != ':' {
+		p.space()
+		if p.peek() != ':' {
 			return Null, p.fault("expected a colon")
 		}
 		p.at++
@@ -221,13 +223,15 @@ func (p *jsonParser) array(depth int) (Value, error) {
 				items = make([]Value, 0, n)
 			}
 		}
-		if items = Append(items, v); v.kind == KindFloat {
+		items = Append(items, v)
+		if v.kind == KindFloat {
 			items = p.fractions(items)
 		}
 	}
 	p.at++
 	if packed, ok := pack(items); ok {
-		p.spare, p.steps = items[:0], p.steps-len(items)+len(items)/PackedPerStep
+		p.spare = items[:0]
+		p.steps = p.steps - len(items) + len(items)/PackedPerStep
 		return packed, nil
 	}
 	return List(items), nil
@@ -306,7 +310,8 @@ func (p *jsonParser) escape(i int) (r rune, size int, err error) {
 		return first, 6, nil
 	}
 	second, ok := p.hex(i + 6)
-	if r = utf16.DecodeRune(first, second); !ok || r == utf8.RuneError {
+	r = utf16.DecodeRune(first, second)
+	if !ok || r == utf8.RuneError {
 		p.at = i
 		return 0, 0, p.fault("incomplete surrogate pair")
 	}

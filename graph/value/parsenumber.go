@@ -25,7 +25,8 @@ func (p *jsonParser) number() (Value, error) {
 	if p.peek() == '.' {
 		whole = false
 		p.at++
-		if mantissa, decimals = p.digits(mantissa); decimals == 0 {
+		mantissa, decimals = p.digits(mantissa)
+		if decimals == 0 {
 			return Null, p.fault("malformed number")
 		}
 	}
@@ -64,7 +65,8 @@ func (p *jsonParser) number() (Value, error) {
 // point and few enough decimals to be exact; as far as items has room and no look is due. It leaves the rest to number.
 func (p *jsonParser) fractions(items []Value) []Value {
 	const longest = len(", -0.") + 2*8 // what is read of an item
-	room, read := items[len(items):min(cap(items), len(items)+p.stepsLeft())], 0
+	room := items[len(items):min(cap(items), len(items)+p.stepsLeft())]
+	read := 0
 	for ; read < len(room) && len(p.text)-p.at >= longest && p.text[p.at] == ','; read++ {
 		text, at := p.text[p.at:], 1
 		if text[at] == ' ' {
@@ -85,11 +87,13 @@ func (p *jsonParser) fractions(items []Value) []Value {
 			mantissa, more = eightDigits(mantissa, text[at+2+8:])
 			decimals += more
 		}
-		if at += 2 + decimals; decimals == 0 || 1+decimals > exactDigits || text[at]|0x20 == 'e' {
+		at += 2 + decimals
+		if decimals == 0 || 1+decimals > exactDigits || text[at]|0x20 == 'e' {
 			break
 		}
 		f := float64(int64(mantissa)) / float64(int64(powersOfTen[decimals]))
-		room[read].kind, room[read].number = KindFloat, math.Float64bits(f)|sign<<63
+		room[read].kind = KindFloat
+		room[read].number = math.Float64bits(f) | sign<<63
 		p.at += at
 	}
 	p.steps += read
@@ -117,7 +121,8 @@ func (p *jsonParser) digits(number uint64) (uint64, int) {
 		if c < '0' || c > '9' {
 			break
 		}
-		number, count = 10*number+uint64(c-'0'), count+1
+		number = 10*number + uint64(c-'0')
+		count++
 	}
 	p.at += count
 	return number, count

@@ -38,7 +38,8 @@ func EncodedList(b []byte) int {
 			continue
 		}
 		item, rest, err := DecodeAliasing(items)
-		if items = rest; err != nil || item.kind == KindVector || !scalar(item.kind) {
+		items = rest
+		if err != nil || item.kind == KindVector || !scalar(item.kind) {
 			return 0
 		}
 	}

@@ -78,7 +78,8 @@ func Stored(v Value) Value {
 	}
 	list := make([]Value, len(v.List()))
 	for i, item := range v.List() {
-		if list[i] = item; item.kind == KindInt {
+		list[i] = item
+		if item.kind == KindInt {
 			list[i] = Float(float64(item.Int()))
 		}
 	}

@@ -37,7 +37,8 @@ func appendDate(dst []byte, days int64) []byte {
 	year, month, day := civil(days)
 	switch {
 	case year < 0:
-		dst, year = append(dst, '-'), -year
+		dst = append(dst, '-')
+		year = -year
 	case year > 9999:
 		dst = append(dst, '+')
 	}
@@ -54,7 +55,8 @@ func appendDateTime(dst []byte, localSeconds int64, nano int32) []byte {
 
 // appendTime omits a fraction that is zero. Others have three, six or nine digits.
 func appendTime(dst []byte, nanos int64) []byte {
-	seconds, fraction := nanos/NanosPerSecond, nanos%NanosPerSecond
+	seconds := nanos / NanosPerSecond
+	fraction := nanos % NanosPerSecond
 	dst = append(appendPadded(dst, seconds/3600, 2), ':')
 	dst = appendPadded(dst, seconds/60%60, 2)
 	dst = appendPadded(append(dst, ':'), seconds%60, 2)
@@ -108,9 +110,12 @@ func appendDuration(dst []byte, d Duration) []byte {
 	if d.Seconds == 0 && d.Nanos == 0 {
 		return dst
 	}
-	seconds, nanos, negative := d.Seconds, int64(d.Nanos), d.Seconds < 0
+	seconds := d.Seconds
+	nanos := int64(d.Nanos)
+	negative := d.Seconds < 0
 	if negative && nanos != 0 {
-		seconds, nanos = seconds+1, NanosPerSecond-nanos
+		seconds++
+		nanos = NanosPerSecond - nanos
 	}
 	dst = append(dst, 'T')
 	dst = appendPart(dst, seconds/3600, 'H')

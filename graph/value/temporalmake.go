@@ -128,7 +128,8 @@ func readComponents(k Kind, m *Map) (components, error) {
 }
 
 func (c *components) read(k Kind, key string, v Value) error {
-	hasDate, hasClock := k != KindLocalTime && k != KindTime, k != KindDate
+	hasDate := k != KindLocalTime && k != KindTime
+	hasClock := k != KindDate
 	switch {
 	case key == "date" && hasDate, key == "time" && hasClock, key == "datetime" && hasDate && hasClock:
 		return c.readBase(key, v)
@@ -181,7 +182,10 @@ func (c *components) readBase(key string, v Value) error {
 		if !p.clock.given {
 			return temporalFault("a %s has no time of day", v.kind)
 		}
-		c.base.clock, c.base.zone, c.base.zoned, c.base.offset = p.clock, p.zone, p.zoned, p.offset
+		c.base.clock = p.clock
+		c.base.zone = p.zone
+		c.base.zoned = p.zoned
+		c.base.offset = p.offset
 	}
 	c.bases = true
 	return nil

@@ -14,15 +14,20 @@ func ParseTemporal(k Kind, s string) (Value, error) {
 		return ParseDuration(s)
 	}
 	if iso, zone, named := strings.Cut(s, "["); len(iso) <= maxISOBytes && strings.ContainsAny(iso, "tzwq") {
-		if s = strings.ToUpper(iso); named {
+		s = strings.ToUpper(iso)
+		if named {
 			s += "[" + zone
 		}
 	}
 	p := parts{offset: noPreference}
-	dateText, clockText, hasClock := s, "", false
+	dateText := s
+	clockText := ""
+	hasClock := false
 	switch k {
 	case KindLocalTime, KindTime:
-		dateText, clockText, hasClock = "", strings.TrimPrefix(s, "T"), true
+		dateText = ""
+		clockText = strings.TrimPrefix(s, "T")
+		hasClock = true
 	case KindLocalDateTime, KindDateTime:
 		dateText, clockText, hasClock = strings.Cut(s, "T")
 	}
@@ -70,7 +75,9 @@ func (p *parts) parseClock(k Kind, whole, s string) error {
 	}
 	offset, rest, hasOffset := scanOffset(rest)
 	if hasOffset {
-		p.zone, p.zoned, p.offset = zone{offset: offset}, true, offset
+		p.zone = zone{offset: offset}
+		p.zoned = true
+		p.offset = offset
 	}
 	if rest == "" {
 		return nil

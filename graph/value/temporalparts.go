@@ -29,7 +29,9 @@ func partsOf(v Value) (parts, error) {
 	case KindTime:
 		t := v.Time()
 		p.clock.set(t.NanoOfDay)
-		p.zone, p.zoned, p.offset = zone{offset: t.OffsetSeconds}, true, t.OffsetSeconds
+		p.zone = zone{offset: t.OffsetSeconds}
+		p.zoned = true
+		p.offset = t.OffsetSeconds
 	case KindLocalDateTime:
 		p.setLocal(v.LocalDateTime())
 	case KindDateTime:
@@ -39,7 +41,9 @@ func partsOf(v Value) (parts, error) {
 		if err != nil {
 			return p, err
 		}
-		p.zone, p.zoned, p.offset = z, true, t.OffsetSeconds
+		p.zone = z
+		p.zoned = true
+		p.offset = t.OffsetSeconds
 	default:
 		return p, temporalFault("expected a temporal value, not a %s", v.kind)
 	}

@@ -51,7 +51,8 @@ func scanClock(s string, fraction bool) (nanos int64, rest string, ok bool) {
 	if !ok || hour > 23 {
 		return 0, s, false
 	}
-	total, extended := hour*3600, strings.HasPrefix(rest, ":")
+	total := hour * 3600
+	extended := strings.HasPrefix(rest, ":")
 	parts := 1
 	for ; parts < 3; parts++ {
 		next := rest
@@ -140,7 +141,8 @@ func padClock(s string) string {
 		if digitRun(s[at:]) == 1 {
 			s = s[:at] + "0" + s[at:]
 		}
-		if at += 3; at > len(s) || s[at-1] != ':' {
+		at += 3
+		if at > len(s) || s[at-1] != ':' {
 			break
 		}
 	}

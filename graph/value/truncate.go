@@ -40,7 +40,8 @@ func Truncate(k Kind, unit string, v Value, m *Map) (Value, error) {
 		if p.zone, err = parseZone(c.zoneText); err != nil {
 			return Null, err
 		}
-		if p.zoned = true; p.zone.location != nil && !p.day.given {
+		p.zoned = true
+		if p.zone.location != nil && !p.day.given {
 			return Null, temporalFault("the time zone %s has no offset without a date", p.zone.name)
 		}
 	}

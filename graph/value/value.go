@@ -227,7 +227,8 @@ func (v Value) Bytes() []byte {
 
 // List returns the items of a list. They must not be changed. A packed list is unpacked, which Len and Item avoid.
 func (v Value) List() []Value {
-	if v.must(KindList); v.number >= packedFlag {
+	v.must(KindList)
+	if v.number >= packedFlag {
 		return (*floatList)(v.pointer).items()
 	}
 	return unsafe.Slice((*Value)(v.pointer), int(v.number))

@@ -232,7 +232,8 @@ func (v *Vector) bits(i int) uint64 {
 
 // sortable returns a coordinate as an unsigned number with the same order. -0.0 is less than 0.0.
 func (v *Vector) sortable(i int) uint64 {
-	bits, sign := v.bits(i), uint64(1)<<(8*coordinateBytes[v.typ]-1)
+	bits := v.bits(i)
+	sign := uint64(1) << (8*coordinateBytes[v.typ] - 1)
 	if v.typ.IsFloat() && bits&sign != 0 {
 		return bits ^ (sign | (sign - 1))
 	}

@@ -63,7 +63,8 @@ func loadZone(name string) (*time.Location, error) {
 		return loaded, nil
 	}
 	row := []byte(zoneData[zoneHeader+i*zoneRowSize:][zoneNameSize:zoneRowSize])
-	place, length := binary.BigEndian.Uint32(row), binary.BigEndian.Uint32(row[4:])
+	place := binary.BigEndian.Uint32(row)
+	length := binary.BigEndian.Uint32(row[4:])
 	// The location is kept for good, and name may be a part of a long string.
 	location, err := time.LoadLocationFromTZData(zoneName(i), []byte(zoneData[place:place+length]))
 	if err != nil {
@@ -148,7 +149,8 @@ func (z zone) at(local LocalDateTime, preferred int32) DateTime {
 		return DateTime{local.EpochSeconds - int64(z.offset), local.Nano, z.offset, ""}
 	}
 	valid := func(offset int32) bool { return z.offsetAt(local.EpochSeconds-int64(offset)) == offset }
-	before, after := z.offsetAt(local.EpochSeconds-SecondsPerDay), z.offsetAt(local.EpochSeconds+SecondsPerDay)
+	before := z.offsetAt(local.EpochSeconds - SecondsPerDay)
+	after := z.offsetAt(local.EpochSeconds + SecondsPerDay)
 	switch {
 	case valid(preferred):
 		return z.ofInstant(local.EpochSeconds-int64(preferred), local.Nano)

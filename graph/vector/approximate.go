@@ -40,14 +40,17 @@ func (s *search) near() error {
 	share := min(1, errorDeviations/math.Sqrt(float64(s.size)))
 	near := s.nearest(s.judged(), share)
 	defer func() { s.dropBeyond(near.furthest) }()
-	looked, judged := 0, max(minLooked, int(s.root.places.Len()/lookedShare))
-	home, horizon := s.homeAt(s.order.items[0]), math.Inf(1)
+	looked := 0
+	judged := max(minLooked, int(s.root.places.Len()/lookedShare))
+	home := s.homeAt(s.order.items[0])
+	horizon := math.Inf(1)
 	for i := 0; len(s.order.items) > 0; i++ {
 		if near.bounds.full() && looked >= judged {
 			if near.changes <= near.bounds.most/fewChanges {
 				return nil
 			}
-			judged, near.changes = 2*looked, 0
+			judged = 2 * looked
+			near.changes = 0
 		}
 		if err := s.pause(i); err != nil {
 			return err
@@ -96,12 +99,15 @@ func (s *search) clumped() bool {
 	}
 	s.sortFound()
 	first := max(0, min(s.k, len(s.found)-1)-clumpPairs)
-	v, previous, loose := s.s.exact[:0], s.s.previous[:0], 0
+	v := s.s.exact[:0]
+	previous := s.s.previous[:0]
+	loose := 0
 	defer func() { s.s.exact, s.s.previous = v, previous }()
 	for i, c := range s.found[first : first+clumpPairs+1] {
 		v = s.Fetch(c.id, v[:0])
 		if i > 0 && s.config.Similarity.Score(previous, v) < s.config.Similarity.scoreAt(clumpShare*c.least) {
-			if loose++; loose > loosePairs { // those may lie across two groups
+			loose++
+			if loose > loosePairs { // those may lie across two groups
 				return false
 			}
 		}

@@ -41,7 +41,8 @@ func (b *block) own(token uint64) *block {
 		return b
 	}
 	owned := *b
-	owned.token, owned.owned = token, [groups]bool{}
+	owned.token = token
+	owned.owned = [groups]bool{}
 	owned.signs = slices.Clone(b.signs)
 	if b.high != nil {
 		high := *b.high
@@ -91,7 +92,8 @@ func (b *block) ownRow(slot, size int) []int8 {
 	if !b.owned[g] {
 		rows := make([]int8, group*size)
 		copy(rows, b.rows[g])
-		b.rows[g], b.owned[g] = rows, true
+		b.rows[g] = rows
+		b.owned[g] = true
 	}
 	return b.row(slot, size)
 }
@@ -101,7 +103,9 @@ func (b *block) set(slot int, id uint64, m, centre member) residue {
 	size := len(m.row)
 	b.setID(slot, id)
 	copy(b.ownRow(slot, size), m.row)
-	b.scale[slot], b.error[slot], b.norm[slot] = m.scale, m.error, m.norm
+	b.scale[slot] = m.scale
+	b.error[slot] = m.error
+	b.norm[slot] = m.norm
 	var space [MaxDimensions / 8]byte
 	signs := space[:size/8]
 	r := residueOf(signs, m.row, m.scale.float(), centre.row, centre.scale.float())
@@ -127,7 +131,8 @@ func (b *block) setEstimate(slot int, r residue) {
 
 // setSigns stores the signs of a slot, given as bits.
 func (b *block) setSigns(slot int, signs []byte) {
-	at, shift := slot%(slots/2), slot/(slots/2)*4
+	at := slot % (slots / 2)
+	shift := slot / (slots / 2) * 4
 	keep := byte(0xf0) >> shift
 	for i, eight := range signs {
 		line := b.signs[i*slots:][:slots]
@@ -140,9 +145,13 @@ func (b *block) setSigns(slot int, signs []byte) {
 func (b *block) move(slot int, from *block, source, size int) {
 	b.setID(slot, from.id(source))
 	copy(b.ownRow(slot, size), from.row(source, size))
-	b.scale[slot], b.error[slot], b.norm[slot] = from.scale[source], from.error[source], from.norm[source]
-	b.add[slot], b.factor[slot] = from.add[source], from.factor[source]
-	at, shift := source%(slots/2), source/(slots/2)*4
+	b.scale[slot] = from.scale[source]
+	b.error[slot] = from.error[source]
+	b.norm[slot] = from.norm[source]
+	b.add[slot] = from.add[source]
+	b.factor[slot] = from.factor[source]
+	at := source % (slots / 2)
+	shift := source / (slots / 2) * 4
 	var signs [MaxDimensions / 8]byte
 	for i := range size / 8 {
 		line := from.signs[i*slots:][:slots]

@@ -70,7 +70,8 @@ func (n *nearest) compareAll(p *partition, _ float64) error {
 			rows := p.blocks[later/slots].rows[later%slots/group]
 			prefetchAll(rows[:min(len(rows), aheadBytes)])
 		}
-		b, slot := p.blocks[i/slots], i%slots
+		b := p.blocks[i/slots]
+		slot := i % slots
 		dots(n.s.products[:group], n.target.wide, b.rows[slot/group])
 		for j, product := range n.s.products[:min(group, p.n-i)] {
 			if err := n.consider(b, slot+j, product); err != nil {

@@ -42,14 +42,17 @@ func (c *code) square() float64 {
 func (c Config) prepare(v, origin []float32, s *scratch) (lost float64) {
 	factor, norm := 1.0, length(v)
 	if c.Similarity == Cosine {
-		factor, norm = 1/max(norm, math.SmallestNonzeroFloat32), 1
+		factor = 1 / max(norm, math.SmallestNonzeroFloat32)
+		norm = 1
 	}
 	lost = preparedShare * norm
 	to := s.vector
 	for i, f := range v {
 		scaled := float32(float64(f) * factor)
-		if to[i] = scaled; scaled > maxComponent || scaled < -maxComponent {
-			to[i], lost = max(-maxComponent, min(maxComponent, scaled)), math.Inf(1)
+		to[i] = scaled
+		if scaled > maxComponent || scaled < -maxComponent {
+			to[i] = max(-maxComponent, min(maxComponent, scaled))
+			lost = math.Inf(1)
 		}
 	}
 	clear(to[len(v):])

@@ -30,7 +30,8 @@ func (p *page) own(token uint64) *page {
 		return p
 	}
 	owned := *p
-	owned.token, owned.ownsRows = token, false
+	owned.token = token
+	owned.ownsRows = false
 	return &owned
 }
 
@@ -43,7 +44,8 @@ func (p *page) setCentre(i int, m member) {
 	if !p.ownsRows {
 		owned := *p.centres
 		owned.rows = slices.Clone(owned.rows)
-		p.centres, p.ownsRows = &owned, true
+		p.centres = &owned
+		p.ownsRows = true
 	}
 	p.centres.codes[i] = m.code
 	copy(p.centre(i, len(m.row)).row, m.row)
@@ -145,7 +147,8 @@ func (r *root) nearest(m member, s *scratch, refuse func(number int) bool) int {
 			// The vector's own length is the same for all.
 			distance := c.square() - float64(2*scale*float64(c.scale.float())*float64(product))
 			if distance < least && (refuse == nil || !refuse(at*pageSize+i)) {
-				best, least = at*pageSize+i, distance
+				best = at*pageSize + i
+				least = distance
 			}
 		}
 	}

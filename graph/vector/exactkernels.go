@@ -27,7 +27,8 @@ func products(a, b []float32) (ab, bb float64) {
 
 func addProductsGo(sums *[2]partial, a, b []float32) {
 	for i, f := range a {
-		x, y := float64(f), float64(b[i])
+		x := float64(f)
+		y := float64(b[i])
 		sums[0][i%lanes] += x * y
 		sums[1][i%lanes] += y * y
 	}

@@ -12,7 +12,8 @@ func SearchAmong(c Config, ids []uint64, q Query) ([]Hit, error) {
 	if err := q.charge(len(ids)*hitBytes + 4*c.Dimensions); err != nil {
 		return nil, err
 	}
-	hits, reference := make([]Hit, 0, len(ids)), c.Similarity.referenceOf(q.Vector)
+	hits := make([]Hit, 0, len(ids))
+	reference := c.Similarity.referenceOf(q.Vector)
 	var v []float32
 	for _, id := range ids {
 		if q.Keep == nil || q.Keep(id) {

@@ -25,7 +25,8 @@ func (x *Index) WriteImage(w inmemory.ImageWriter, fetch Fetch) {
 	defer scratches.Put(c.s)
 	var pages []*page
 	if x.root != nil {
-		if pages = x.root.pages; x.root.origin != nil {
+		pages = x.root.pages
+		if x.root.origin != nil {
 			c.origin = c.median(x.IDs())
 		}
 	}
@@ -46,7 +47,8 @@ func (x *Index) WriteImage(w inmemory.ImageWriter, fetch Fetch) {
 
 // ReadImage fills an empty index with what WriteImage wrote for one with the same Config.
 func (x *Index) ReadImage(from inmemory.ImageReader, token uint64) {
-	r, size := &root{token: token}, x.config.size()
+	r := &root{token: token}
+	size := x.config.size()
 	for range from.Size() {
 		r.origin = append(r.origin, readFloat(from))
 	}
@@ -85,7 +87,8 @@ func (c *recoder) prepare(id uint64) (lost float64) {
 
 // median returns the median of each component in a sample. Unlike a mean, it is not drawn away by a few outliers.
 func (c *recoder) median(ids []uint64) []float32 {
-	n, origin := min(len(ids), originSamples), make([]float32, c.config.size())
+	n := min(len(ids), originSamples)
+	origin := make([]float32, c.config.size())
 	components := make([]float32, n*len(origin))
 	for sample := range n {
 		c.prepare(ids[sample*len(ids)/n])
@@ -111,7 +114,8 @@ func (c *recoder) recode(old *partition) (*partition, member) {
 		m.code = encode(m.row, c.s.vector)
 		m.error = shortAbove(m.error.float() + float32(lost))
 	}
-	fresh, centre := &partition{}, member{row: make([]int8, size)}
+	fresh := &partition{}
+	centre := member{row: make([]int8, size)}
 	centre.code = encode(centre.row, trimmedMean(members, size))
 	for i, m := range members {
 		fresh.add(old.id(i), m, centre)
@@ -125,7 +129,8 @@ const centreSamples, outlierSquares = 15, 3 * 3
 // trimmedMean returns the mean of the members without their outliers. A partition keeps its members, so one far vector would otherwise
 // draw the centre away from all others, and searches for those would not visit it.
 func trimmedMean(members []member, size int) []float32 {
-	middle, column := make([]float32, size), make([]float32, min(len(members), centreSamples))
+	middle := make([]float32, size)
+	column := make([]float32, min(len(members), centreSamples))
 	for i := range middle {
 		for sample := range column {
 			m := &members[sample*len(members)/len(column)]

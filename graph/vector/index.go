@@ -47,7 +47,8 @@ func New(c Config) Index {
 // components, for Cosine not all zero.
 func (x *Index) Set(id uint64, v []float32, token uint64) {
 	x.Remove(id, token)
-	r, size := x.own(token), x.config.size()
+	r := x.own(token)
+	size := x.config.size()
 	s := borrow(size)
 	defer scratches.Put(s)
 	m := member{row: s.row}
@@ -76,7 +77,8 @@ func (x *Index) Remove(id, token uint64) bool {
 	if !found {
 		return false
 	}
-	r, size := x.own(token), x.config.size()
+	r := x.own(token)
+	size := x.config.size()
 	r.places.Remove(id, token)
 	p := r.ownPartition(int(number))
 	r.remove(p, p.find(id), size)
@@ -91,7 +93,8 @@ func (x *Index) Remove(id, token uint64) bool {
 
 // add adds a vector to a partition.
 func (r *root) add(number int, id uint64, m member) {
-	p, size := r.ownPartition(number), len(m.row)
+	p := r.ownPartition(number)
+	size := len(m.row)
 	r.bytes -= memory(p.n, size)
 	p.add(id, m, r.centre(number, size))
 	r.bytes += memory(p.n, size)
@@ -132,7 +135,8 @@ func (x *Index) own(token uint64) *root {
 		x.root = &root{token: token}
 	case x.root.token != token:
 		owned := *x.root
-		owned.token, owned.pages = token, slices.Clone(owned.pages)
+		owned.token = token
+		owned.pages = slices.Clone(owned.pages)
 		x.root = &owned
 	}
 	return x.root

@@ -6,7 +6,8 @@ import "slices"
 // there are enough vectors to tell what they have in common, because coding a row again adds another rounding error. last is
 // the vector that was added last, which is also that of the working memory.
 func (r *root) shift(number int, last member, s *scratch) {
-	old, size := r.partition(number), len(last.row)
+	old := r.partition(number)
+	size := len(last.row)
 	// Vectors that have much in common also share the rounding error of their rows, which is that of the last one.
 	accumulate(s.vector, last.row, -last.scale.float())
 	r.origin = slices.Clone(s.vector)
@@ -17,7 +18,8 @@ func (r *root) shift(number int, last member, s *scratch) {
 	}
 	page := r.ownPage(number)
 	page.setCentre(number%pageSize, r.relative(page.centre(number%pageSize, size), s))
-	centre, shifted := page.centre(number%pageSize, size), &partition{token: r.token}
+	centre := page.centre(number%pageSize, size)
+	shifted := &partition{token: r.token}
 	for i := range old.n {
 		shifted.add(old.id(i), r.relative(old.member(i, size), s), centre)
 	}

@@ -89,6 +89,7 @@ func (p *partition) remove(i, size int) {
 
 // memory returns the heap memory of a partition with n members.
 func memory(n, size int) uint64 {
-	blocks, rows := uint64((n+slots-1)/slots), uint64((n+group-1)/group)
+	blocks := uint64((n + slots - 1) / slots)
+	rows := uint64((n + group - 1) / group)
 	return inmemory.HeapSizeFor[partition]() + inmemory.HeapSize(8*blocks) + blocks*blockBytes(size) + rows*groupBytes(size)
 }

@@ -19,7 +19,8 @@ type places struct {
 func (p *places) at(id uint64) (base uint64, r *run) {
 	walk := btree.From(&p.runs, ^id)
 	key, r, found := btree.Next(&walk)
-	if base = ^key; !found || id-base > maxOffset {
+	base = ^key
+	if !found || id-base > maxOffset {
 		return 0, nil
 	}
 	return base, r
@@ -66,12 +67,15 @@ func (p *places) Set(id uint64, partition uint32, token uint64) {
 	p.size++
 	if r.len() == maxRun {
 		const at = maxRun / 2
-		first, right := base+r.offset(at), &run{token: token}
+		first := base + r.offset(at)
+		right := &run{token: token}
 		right.append(r, at, base-first)
 		r.count = at
 		p.add(first, right)
 		if id >= first {
-			r, base, i = right, first, i-at
+			r = right
+			base = first
+			i -= at
 		}
 	}
 	p.highBytes -= r.highBytes()

@@ -28,7 +28,8 @@ func (r *run) len() int { return int(r.count) }
 // clone returns a copy that token may write to.
 func (r *run) clone(token uint64) *run {
 	owned := *r
-	if owned.token = token; r.high != nil {
+	owned.token = token
+	if r.high != nil {
 		high := *r.high
 		owned.high = &high
 	}
@@ -56,7 +57,9 @@ func (r *run) insert(i int, offset uint64, partition uint32) {
 		r.high = new([maxRun]uint16)
 	}
 	r.shift(i, i+1)
-	if r.low[i], r.partitions[i] = uint16(offset), partition; r.high != nil {
+	r.low[i] = uint16(offset)
+	r.partitions[i] = partition
+	if r.high != nil {
 		r.high[i] = uint16(offset >> 16)
 	}
 }

@@ -22,11 +22,18 @@ var scratches = sync.Pool{New: func() any { return new(scratch) }}
 func borrow(size int) *scratch {
 	s := scratches.Get().(*scratch)
 	if cap(s.vector) < size {
-		s.vector, s.spare = make([]float32, size), make([]float32, size)
+		s.vector = make([]float32, size)
+		s.spare = make([]float32, size)
 		s.home = make([]int16, size)
-		s.row, s.wide, s.table = make([]int8, size), make([]int16, size), make([]byte, 4*size)
+		s.row = make([]int8, size)
+		s.wide = make([]int16, size)
+		s.table = make([]byte, 4*size)
 	}
-	s.vector, s.spare, s.row, s.wide = s.vector[:size], s.spare[:size], s.row[:size], s.wide[:size]
-	s.home, s.table = s.home[:size], s.table[:4*size]
+	s.vector = s.vector[:size]
+	s.spare = s.spare[:size]
+	s.row = s.row[:size]
+	s.wide = s.wide[:size]
+	s.home = s.home[:size]
+	s.table = s.table[:4*size]
 	return s
 }

@@ -42,7 +42,8 @@ func (r *root) split(number, size int, s *scratch) {
 
 // fill copies members of another partition into an empty one that the token owns.
 func (r *root) fill(number int, from *partition, members []lean, size int) {
-	p, centre := r.partition(number), r.centre(number, size)
+	p := r.partition(number)
+	centre := r.centre(number, size)
 	for _, l := range members {
 		p.add(from.id(l.at), from.member(l.at, size), centre)
 	}
@@ -71,7 +72,8 @@ func (p *partition) divide(centre member, size int, s *scratch) (more, less []le
 	}
 	slices.SortFunc(leans, compareLeans)
 	half := boundary(leans)
-	if more, less = leans[:half], leans[half:]; len(more) < len(less) {
+	more, less = leans[:half], leans[half:]
+	if len(more) < len(less) {
 		more, less = less, more
 	}
 	return more, less

@@ -23,7 +23,8 @@ const maxWide = math.MaxInt16
 // targetOf prepares a query's vector in the working memory.
 func (c Config) targetOf(v, origin []float32, s *scratch) target {
 	lost := c.prepare(v, origin, s)
-	most, square := float64(greatest(s.vector)), 0.0
+	most := float64(greatest(s.vector))
+	square := 0.0
 	for _, f := range s.vector {
 		square += float64(f) * float64(f)
 	}
@@ -65,7 +66,8 @@ func (t *target) tabulate(v []float32, most float64) {
 			worth := uint64(math.Abs(float64(f))/t.unit + 0.5)
 			t.sum += int(worth)
 			negative := uint64(math.Float32bits(f)>>31) * 0x0101010101010101
-			low, high = low+worth*(patterns[j][0]^negative), high+worth*(patterns[j][1]^negative)
+			low += worth * (patterns[j][0] ^ negative)
+			high += worth * (patterns[j][1] ^ negative)
 		}
 		binary.LittleEndian.PutUint64(t.table[i*4:], low)
 		binary.LittleEndian.PutUint64(t.table[i*4+8:], high)

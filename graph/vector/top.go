@@ -33,7 +33,8 @@ func (h *top[T]) add(item T) {
 
 // take removes the greatest item and returns it.
 func (h *top[T]) take() T {
-	first, last := h.items[0], len(h.items)-1
+	first := h.items[0]
+	last := len(h.items) - 1
 	h.items[0] = h.items[last]
 	h.items = h.items[:last]
 	h.sink(0)
@@ -58,10 +59,12 @@ func (h *top[T]) sink(i int) {
 		if items[min(child+1, len(items)-1)] > items[child] {
 			right = 1
 		}
-		if child += right; items[child] <= item {
+		child += right
+		if items[child] <= item {
 			break
 		}
-		items[i], i = items[child], child
+		items[i] = items[child]
+		i = child
 	}
 	items[i] = item
 }

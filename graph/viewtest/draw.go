@@ -37,7 +37,8 @@ func DrawRole(t *rapid.T) graph.Role {
 			Action: pick(t, "action", graph.GrantMatch, graph.GrantMatch, graph.GrantMatch, graph.GrantMatch, graph.DenyRead, graph.DenyTraverse),
 			Entity: pick(t, "entity", graph.NodeEntity, graph.RelationshipEntity, graph.NodeEntity),
 		}
-		if p.Name = pick(t, "label", "", "A", "B", "C", "D"); p.Entity == graph.RelationshipEntity {
+		p.Name = pick(t, "label", "", "A", "B", "C", "D")
+		if p.Entity == graph.RelationshipEntity {
 			p.Name = pick(t, "type", "", "R", "S", "T")
 		}
 		if p.Action != graph.DenyTraverse {
@@ -47,7 +48,8 @@ func DrawRole(t *rapid.T) graph.Role {
 			c := graph.Condition{Property: pick(t, "key", "a", "b"), In: rapid.Bool().Draw(t, "in"), Attribute: pick(t, "attribute", "user", "teams", "")}
 			if c.Attribute == "" {
 				literal := pick(t, "literal", operands...)
-				c.Literal, c.In = value.AppendEncoded(nil, literal), c.In && literal.Kind() == value.KindList
+				c.Literal = value.AppendEncoded(nil, literal)
+				c.In = c.In && literal.Kind() == value.KindList
 			}
 			p.Conditions = append(p.Conditions, c)
 		}
@@ -132,13 +134,16 @@ func idsOf[ID any](next func() (ID, bool)) (ids []ID) {
 
 func change(t *rapid.T, d *graph.Draft) {
 	g := d.Graph()
-	nodeCursor, relationshipCursor := g.Nodes(), g.Relationships()
-	nodes, relationships := idsOf(nodeCursor.Next), idsOf(relationshipCursor.Next)
+	nodeCursor := g.Nodes()
+	relationshipCursor := g.Relationships()
+	nodes := idsOf(nodeCursor.Next)
+	relationships := idsOf(relationshipCursor.Next)
 	if len(nodes) == 0 {
 		createNode(t, d)
 		return
 	}
-	node, key := pick(t, "node", nodes...), pick(t, "key", keys...)
+	node := pick(t, "node", nodes...)
+	key := pick(t, "key", keys...)
 	v := pick(t, "value", append([]value.Value{value.Null, value.Null}, values...)...)
 	switch kind := upTo(t, "change", 11); {
 	case kind <= 2 || kind >= 10 && len(relationships) == 0:

@@ -26,7 +26,8 @@ func Strip(g *graph.Graph, role graph.Role, attributes *value.Map) *graph.Graph 
 			must(d.CreateIndex(graph.IndexDefinition{Name: "gap", LabelsOrTypes: []string{"gap"}, Properties: []string{"gap"}}))
 			must(0, d.DropIndex("gap"))
 		}
-		if x.OwningConstraint = ""; x.Kind == graph.RangeIndex {
+		x.OwningConstraint = ""
+		if x.Kind == graph.RangeIndex {
 			x.Settings = nil
 		}
 		must(d.CreateIndex(x))

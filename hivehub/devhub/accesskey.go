@@ -76,7 +76,8 @@ func (h *Hub) createKey(q *request) (int, any, error) {
 		case s.keys[row.KeyID] != nil:
 			return nil, refuse(http.StatusServiceUnavailable, "try again") // the random id exists already
 		}
-		row.Changed, plan = s.changed+1, user.Plan
+		row.Changed = s.changed + 1
+		plan = user.Plan
 		return &change{Keys: []keyRow{row}}, nil
 	})
 	if err != nil {
@@ -142,7 +143,8 @@ func (h *Hub) revokeKey(q *request) (int, any, error) {
 		}
 		ended := *row
 		revoked = h.now().UTC().Truncate(time.Millisecond)
-		ended.RevokedAt, ended.Changed = &revoked, s.changed+1
+		ended.RevokedAt = &revoked
+		ended.Changed = s.changed + 1
 		return &change{Keys: []keyRow{ended}}, nil
 	})
 	if err != nil {

@@ -48,7 +48,8 @@ func (h *Hub) createUsers(q *request) (int, any, error) {
 
 // newUsers returns the rows of new users and their keys, without change numbers.
 func (h *Hub) newUsers(emails []string, plan string, now time.Time) (*change, []bulkUser, error) {
-	rows, created := &change{}, make([]bulkUser, 0, len(emails))
+	rows := &change{}
+	created := make([]bulkUser, 0, len(emails))
 	for _, given := range emails {
 		email, err := cleanEmail(given)
 		if err != nil {
@@ -84,7 +85,8 @@ func (s *state) numberNewUsers(rows *change) error {
 			return refuse(http.StatusServiceUnavailable, "try again") // the random id exists already
 		}
 		seen[user.Email] = true
-		user.Changed, key.Changed = s.changed+uint64(2*i+1), s.changed+uint64(2*i+2)
+		user.Changed = s.changed + uint64(2*i+1)
+		key.Changed = s.changed + uint64(2*i+2)
 	}
 	return nil
 }

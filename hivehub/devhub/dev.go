@@ -64,7 +64,8 @@ func (h *Hub) changeUser(id string, p patch) (userRow, error) {
 			event = "user." + string(user.Status)
 		}
 		if p.Plan != nil {
-			user.Plan, user.Overrides = *p.Plan, overrides{}
+			user.Plan = *p.Plan
+			user.Overrides = overrides{}
 		}
 		if p.Quota != nil {
 			user.Overrides = p.Quota.over(user.Overrides)

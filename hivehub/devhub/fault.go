@@ -95,7 +95,8 @@ func (f *faultSwitch) set(on faults) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	close(f.ended)
-	f.on, f.ended = on, make(chan struct{})
+	f.on = on
+	f.ended = make(chan struct{})
 }
 
 func (f *faultSwitch) clear() { f.set(faults{}) }
@@ -132,7 +133,9 @@ func (f *faultSwitch) plan() faultPlan {
 	if on.ErrorRate != nil && hit(*on.ErrorRate) {
 		plan.status = on.Status
 	}
-	plan.drop, plan.duplicate, plan.reorder = hit(on.Drop), hit(on.Duplicate), hit(on.Reorder)
+	plan.drop = hit(on.Drop)
+	plan.duplicate = hit(on.Duplicate)
+	plan.reorder = hit(on.Reorder)
 	return plan
 }
 

@@ -225,7 +225,8 @@ func (h *Hub) appendChange(build func(s *state) (*change, error)) (uint64, error
 func writeJSON(w http.ResponseWriter, status int, body any) {
 	text, err := json.Marshal(body)
 	if err != nil {
-		status, text = http.StatusInternalServerError, []byte(`{"error":"cannot encode the response"}`)
+		status = http.StatusInternalServerError
+		text = []byte(`{"error":"cannot encode the response"}`)
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)

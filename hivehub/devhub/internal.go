@@ -33,7 +33,9 @@ func (h *Hub) findUser(id string) (userRow, hivehub.Quota, error) {
 	found := false
 	h.read(func(s *state) {
 		if user := s.users[id]; user != nil {
-			row, quota, found = *user, s.quota(user, h.now()), true
+			row = *user
+			quota = s.quota(user, h.now())
+			found = true
 		}
 	})
 	if !found {
@@ -114,7 +116,8 @@ func (h *Hub) changedUsers(q *request) (int, any, error) {
 	var fault error
 	h.read(func(s *state) {
 		place, err := h.parseCursor(s, q)
-		if fault = err; err != nil {
+		fault = err
+		if err != nil {
 			return
 		}
 		for at, id := range s.usersByChange.Ascend(place + 1) {
@@ -137,13 +140,15 @@ func (h *Hub) changedKeys(q *request) (int, any, error) {
 	var fault error
 	h.read(func(s *state) {
 		place, err := h.parseCursor(s, q)
-		if fault = err; err != nil {
+		fault = err
+		if err != nil {
 			return
 		}
 		size := 0
 		for at, id := range s.keysByChange.Ascend(place + 1) {
 			row := s.keys[id]
-			if size += keySize(&row.Key); len(page.Keys) >= pageRows || len(page.Keys) > 0 && size > pageBytes {
+			size += keySize(&row.Key)
+			if len(page.Keys) >= pageRows || len(page.Keys) > 0 && size > pageBytes {
 				break
 			}
 			page.Keys = append(page.Keys, row.Key)
@@ -198,7 +203,8 @@ func (h *Hub) takeUsage(q *request) (int, any, error) {
 		return 0, nil, refuse(http.StatusUnprocessableEntity, "totals and state are required")
 	}
 	row := report.UsageReport
-	row.Totals, row.State = *report.Totals, *report.State
+	row.Totals = *report.Totals
+	row.State = *report.State
 	if err := checkUsage(&row); err != nil {
 		return 0, nil, err
 	}

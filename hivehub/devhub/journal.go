@@ -219,7 +219,10 @@ func (j *journal) rewrite(lines func(write func(text []byte) error) error) error
 		return errors.Join(fmt.Errorf("replace the hub's journal: %w", err), made.Close())
 	}
 	old := j.file // already replaced, even if something fails below
-	j.file, j.size, j.base, j.synced = made, size, size, j.written.Load()
+	j.file = made
+	j.size = size
+	j.base = size
+	j.synced = j.written.Load()
 	err = (files.System{}).SyncDirectory(j.dir)
 	if err != nil {
 		err = fmt.Errorf("replace the hub's journal: %w", err)

@@ -180,7 +180,8 @@ func (h sdkHandlers) patchAccessKey(q *request) (int, any, error) {
 		if permissions != nil {
 			row.Permissions = permissions
 		}
-		row.ExpiresAt, row.UserID = cmp.Or(body.ExpiresAt, row.ExpiresAt), cmp.Or(body.UserID, row.UserID)
+		row.ExpiresAt = cmp.Or(body.ExpiresAt, row.ExpiresAt)
+		row.UserID = cmp.Or(body.UserID, row.UserID)
 		return nil
 	})
 	return http.StatusOK, row.info(), err

@@ -217,7 +217,8 @@ func (p *pusher) push(address string, e event) error {
 	if err != nil {
 		return err
 	}
-	timestamp, nonce := strconv.FormatInt(p.now().Unix(), 10), randomID("n")
+	timestamp := strconv.FormatInt(p.now().Unix(), 10)
+	nonce := randomID("n")
 	sent.Header.Set("Content-Type", "application/json")
 	sent.Header.Set(hivehub.HeaderTimestamp, timestamp)
 	sent.Header.Set(hivehub.HeaderNonce, nonce)
@@ -238,7 +239,8 @@ func (p *pusher) status() []PushState {
 	list := make([]PushState, 0, len(p.targets))
 	for _, t := range p.targets {
 		t.update(func(s *PushState) {
-			s.URL, s.Pending = t.url, len(t.queue)
+			s.URL = t.url
+			s.Pending = len(t.queue)
 			list = append(list, *s)
 		})
 	}

@@ -249,7 +249,8 @@ func (h *Hub) admit(who caller, q *request) error {
 	}
 	key, ok := strings.CutPrefix(q.Header.Get("Authorization"), "Bearer ")
 	if who == sdk {
-		key, ok = q.Header.Get(hivehub.HeaderServiceKey), true
+		key = q.Header.Get(hivehub.HeaderServiceKey)
+		ok = true
 	}
 	if !ok || subtle.ConstantTimeCompare([]byte(key), []byte(h.options.ServiceKey.Reveal())) != 1 {
 		return refuse(http.StatusUnauthorized, "the service key is missing or wrong")
@@ -275,7 +276,8 @@ func validIdempotencyKey(key string) bool { return key != "" && len(key) <= 255 
 func (h *Hub) admitPerson(q *request) error {
 	token, ok := strings.CutPrefix(q.Header.Get("Authorization"), "Bearer ")
 	if ok {
-		hash, now := tokenHash(token), h.now()
+		hash := tokenHash(token)
+		now := h.now()
 		h.read(func(s *state) {
 			row := s.tokens[hash]
 			if row != nil && now.Before(row.ExpiresAt) && s.users[row.UserID].Status != tenancy.StatusDeleted {

@@ -68,7 +68,8 @@ func (s *state) apply(c *change) {
 		row := &c.Usage[i]
 		s.usage[usageID{row.ClusterID, row.UserID, row.Period}] = row
 		if row.State != (tenancy.Usage{}) || s.lastCluster[row.UserID] == row.ClusterID { // a cell that the tenant has left reports none
-			s.lastState[row.UserID], s.lastCluster[row.UserID] = row.State, row.ClusterID
+			s.lastState[row.UserID] = row.State
+			s.lastCluster[row.UserID] = row.ClusterID
 		}
 	}
 	for i := range c.Audit {
@@ -81,7 +82,8 @@ func (s *state) putUser(row *userRow) {
 	if old := s.users[row.ID]; old != nil {
 		s.usersByChange.Delete(old.Changed)
 	}
-	s.users[row.ID], s.emails[row.Email] = row, row.ID
+	s.users[row.ID] = row
+	s.emails[row.Email] = row.ID
 	s.usersByChange.Set(row.Changed, row.ID)
 	s.changed = max(s.changed, row.Changed)
 }

@@ -134,7 +134,8 @@ func (r *review) path(p *ast.PathPattern) {
 		r.properties(o, n.Properties)
 	}
 	for i, link := range p.Relationships {
-		from, to := labels[i], labels[i+1]
+		from := labels[i]
+		to := labels[i+1]
 		if link.Direction == ast.DirectionLeft {
 			from, to = to, from
 		}
@@ -203,7 +204,8 @@ func near(a, b string) bool {
 	if len(a) > maxNoteBytes || len(b) > maxNoteBytes || a == "" || b == "" {
 		return false
 	}
-	a, b = strings.ReplaceAll(fulltext.Fold(a), "_", ""), strings.ReplaceAll(fulltext.Fold(b), "_", "")
+	a = strings.ReplaceAll(fulltext.Fold(a), "_", "")
+	b = strings.ReplaceAll(fulltext.Fold(b), "_", "")
 	shorter := min(len(a), len(b))
 	return a == b || shorter > 2 && (strings.Contains(a, b) || strings.Contains(b, a) || fulltext.Within(a, b, min(2, (shorter+2)/4)))
 }

@@ -101,7 +101,8 @@ func (r *review) compare(o owner, key string, operator ast.Operator, other ast.E
 	stored := value.KindNull
 	for v := range r.values(o, key) {
 		_, isNumber := v.Number()
-		if stored = v.Kind(); stored == kind || isNumber && (kind == value.KindInt || kind == value.KindFloat) {
+		stored = v.Kind()
+		if stored == kind || isNumber && (kind == value.KindInt || kind == value.KindFloat) {
 			if text != "" && (operator == ast.OpEqual || !operator.Compares()) {
 				r.spelling(o, key, operator, text)
 			}

@@ -42,7 +42,8 @@ func (r *review) sampled(o owner) string {
 
 // sample returns the ids of an owner's first nodes or relationships.
 func (r *review) sample(o owner) iter.Seq[uint64] {
-	nodes, relationships := r.g.Nodes(), r.g.Relationships()
+	nodes := r.g.Nodes()
+	relationships := r.g.Relationships()
 	if label, known := r.g.Label(o.name); known {
 		nodes = r.g.NodesWithLabel(label)
 	}
@@ -79,7 +80,8 @@ func (r *review) values(o owner, name string) iter.Seq[value.Value] {
 			} else {
 				v = r.g.NodeProperty(graph.NodeID(id), key)
 			}
-			if r.visits += int(v.Spread()) / visitBytes; !v.IsNull() && !yield(v) {
+			r.visits += int(v.Spread()) / visitBytes
+			if !v.IsNull() && !yield(v) {
 				return
 			}
 		}
@@ -97,7 +99,8 @@ func (r *review) keys(o owner) []string {
 	}
 	looked := 0
 	for id := range r.sample(o) {
-		if looked++; looked > maxExamples {
+		looked++
+		if looked > maxExamples {
 			break
 		}
 		if o.relationship {
@@ -130,7 +133,8 @@ func (r *review) connects(from string, by owner, to string) bool {
 func (r *review) around(label string) (found []describe.Pattern) {
 	looked := 0
 	for id := range r.sample(owner{name: label}) {
-		if looked++; label == "" || looked > maxExamples {
+		looked++
+		if label == "" || looked > maxExamples {
 			break
 		}
 		x := r.g.Expand(graph.NodeID(id), graph.Both, nil)

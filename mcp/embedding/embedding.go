@@ -61,7 +61,8 @@ func (s Service) Embed(ctx context.Context, texts []string) (all [][]float32, er
 	input := make([]string, len(texts))
 	for i, text := range texts {
 		text = strings.TrimSpace(text)
-		if input[i] = strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], ""); input[i] == "" {
+		input[i] = strings.ToValidUTF8(text[:min(len(text), maxTextBytes)], "")
+		if input[i] == "" {
 			return nil, errors.New("an empty text has no embedding")
 		}
 	}
@@ -75,7 +76,8 @@ func (s Service) Embed(ctx context.Context, texts []string) (all [][]float32, er
 		case err != nil:
 			return nil, err
 		default:
-			all, input = append(all, some...), input[len(batch):]
+			all = append(all, some...)
+			input = input[len(batch):]
 		}
 	}
 	return all, nil
@@ -85,7 +87,8 @@ func (s Service) Embed(ctx context.Context, texts []string) (all [][]float32, er
 func firstBatch(texts []string, count int) []string {
 	room := maxBatchBytes
 	for i, text := range texts {
-		if room -= len(text); i == count || room < 0 {
+		room -= len(text)
+		if i == count || room < 0 {
 			return texts[:i]
 		}
 	}

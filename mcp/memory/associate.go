@@ -19,7 +19,8 @@ func associatedWeight(a lexicon.Associate) float32 { return min(0.75, 1.3*(a.Sim
 
 // associate lets words count for a term that English uses alike: the less, the looser they belong to it.
 func (q *question) associate(t *term) {
-	texts, added := q.occurrences(t.stem), 0
+	texts := q.occurrences(t.stem)
+	added := 0
 	if texts >= maxAssociatedTexts || stopWords[t.word] {
 		return
 	}
@@ -33,8 +34,11 @@ func (q *question) associate(t *term) {
 		if count == 0 || stopWords[stem] {
 			continue
 		}
-		t.forms[stem], q.initials[stem[0]] = max(t.forms[stem], share*associatedWeight(a)), true
-		if texts, added = texts+count, added+1; texts >= maxAssociatedTexts || added == maxAssociates {
+		t.forms[stem] = max(t.forms[stem], share*associatedWeight(a))
+		q.initials[stem[0]] = true
+		texts += count
+		added++
+		if texts >= maxAssociatedTexts || added == maxAssociates {
 			return
 		}
 	}

@@ -28,7 +28,8 @@ func (r *ranking) byWords(depth int) {
 	}
 	widen(depth, func(limit int) (hits, held int) {
 		for _, id := range r.find(anywhere, limit) {
-			if hits++; r.take(id) != nil {
+			hits++
+			if r.take(id) != nil {
 				held++
 			}
 		}
@@ -47,11 +48,13 @@ func (r *ranking) byMeaning(embedding []float32, depth int) {
 	widen(depth, func(limit int) (hits, held int) {
 		found, scores = nil, nil
 		for _, hit := range r.nearest(embedding, limit) {
-			if hits, r.compared = hits+1, true; hit.Score <= unrelated {
+			hits, r.compared = hits+1, true
+			if hit.Score <= unrelated {
 				break
 			}
 			if c := r.take(graph.NodeID(hit.ID)); c != nil {
-				found, scores = append(found, c), append(scores, hit.Score)
+				found = append(found, c)
+				scores = append(scores, hit.Score)
 			}
 		}
 		return hits, len(found)
@@ -74,7 +77,8 @@ func (r *ranking) byTypes(depth int) {
 	for _, t := range first(types, maxExpanded) {
 		scanned, held := 0, 0
 		for id := range r.relationshipsOf(t) {
-			if scanned++; scanned > maxScanned || held == depth {
+			scanned++
+			if scanned > maxScanned || held == depth {
 				break
 			}
 			if r.consider(r.relation(id)) != nil {
@@ -139,9 +143,12 @@ func (r *ranking) expandBest(depth int) {
 // expand considers an entity's relations whose type or other end matches, and some more of its facts.
 func (r *ranking) expand(e *entity, depth int) {
 	r.takeItems(e)
-	scanned, ofType, beside := 0, 4*depth, maxBeside+depth-minDepth
+	scanned := 0
+	ofType := 4 * depth
+	beside := maxBeside + depth - minDepth
 	for x := range r.links(e, graph.Both) {
-		if scanned++; scanned > maxScanned {
+		scanned++
+		if scanned > maxScanned {
 			return
 		}
 		room := &beside

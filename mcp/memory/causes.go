@@ -70,14 +70,16 @@ func (r *revision) keepEdits(periods map[*claim][]*period) (edited bool) {
 		}
 		for _, f := range c.stored {
 			said := f.statements()
-			from, to := derived[said[0]].From, derived[said[len(said)-1]].To
+			from := derived[said[0]].From
+			to := derived[said[len(said)-1]].To
 			if len(said) == 1 && said[0].foreign() && f.Span == (Span{}) && !to.IsZero() { // it was written after what would end it
 				said[0].SaidAt = r.now.Add(-tick)
 			}
 			for i, s := range said {
 				before := s.Span
 				if f.listed != "" && !from.Equal(f.From) && (i == 0 || s.dated() && s.From.Before(f.From)) {
-					s.From, s.bounded = f.From, false
+					s.From = f.From
+					s.bounded = false
 				}
 				if f.listed != "" && !to.Equal(f.To) {
 					if s.To.IsZero() {
@@ -108,7 +110,8 @@ func (r *revision) reassignKept(f *fact, s *statement) {
 				parted = parted || end != own
 			}
 		}
-		switch s.kept[what] = names; {
+		s.kept[what] = names
+		switch {
 		case !parted:
 			continue
 		case what == causeOfEnd:

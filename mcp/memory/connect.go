@@ -41,7 +41,8 @@ func (m Memory) Connect(r Route) (c Connection, err error) {
 		}
 		paths := pathsTo(b, v.reach(a, b, r), r.Limit+1)
 		c = Connection{A: shorten(a.name, maxLine), B: shorten(b.name, maxLine), Paths: fitting(m, first(paths, r.Limit), 4*maxListBytes)}
-		if c.Truncated = len(c.Paths) < len(paths); len(paths) == 0 {
+		c.Truncated = len(c.Paths) < len(paths)
+		if len(paths) == 0 {
 			c.Notes = []string{fmt.Sprintf("no chain of at most %d relations connects them at this time", r.MaxHops)}
 		}
 		return nil
@@ -52,7 +53,8 @@ func (m Memory) Connect(r Route) (c Connection, err error) {
 // reach searches breadth first until it has found b. It returns the last relations of the shortest ways to each entity.
 func (v *view) reach(a, b *entity, r Route) map[*entity][]*fact {
 	when := cmp.Or(r.AsOf, moment(v.now))
-	via, depth := map[*entity][]*fact{a: nil}, map[*entity]int{a: 0}
+	via := map[*entity][]*fact{a: nil}
+	depth := map[*entity]int{a: 0}
 	for queue := []*entity{a}; len(queue) > 0; queue = queue[1:] {
 		hops := depth[queue[0]] + 1
 		if hops > cmp.Or(depth[b], r.MaxHops) {
@@ -65,8 +67,10 @@ func (v *view) reach(a, b *entity, r Route) map[*entity][]*fact {
 				continue
 			}
 			if f := v.relation(x.Relationship()); f.overlaps(when) {
-				via[other], depth[other] = append(via[other], f), hops
-				if v.bytes += itemBytes; !seen {
+				via[other] = append(via[other], f)
+				depth[other] = hops
+				v.bytes += itemBytes
+				if !seen {
 					queue = append(queue, other)
 				}
 			}

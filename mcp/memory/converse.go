@@ -63,7 +63,8 @@ func (l *learner) converse(lesson Lesson) error {
 		l.turnsAfter = max(conversation, l.conversations().lastTurn(conversation+timePart(said[0].at)+positionEnd))
 	}
 	var skipped []string
-	last, end := position(""), l.lastPlace(conversation+positionEnd)
+	last := position("")
+	end := l.lastPlace(conversation + positionEnd)
 	for _, u := range said {
 		instant := conversation + timePart(u.at)
 		if u.at.IsZero() {
@@ -123,7 +124,8 @@ func (l *learner) utterances(lesson Lesson) (said []*utterance) {
 	}
 	byID := map[string]*utterance{}
 	for _, u := range said {
-		if u.repeats = byID[u.message]; u.repeats == nil && u.message != "" {
+		u.repeats = byID[u.message]
+		if u.repeats == nil && u.message != "" {
 			byID[u.message] = u
 		}
 	}
@@ -167,7 +169,8 @@ func (l *learner) align(said []*utterance, episode position, from *int) error {
 		case len(rest) == 0, u.stored != nil && u.stored.turn != rest[0].turn, u.message != "" && rest[0].message != "" && u.message != rest[0].message:
 			return apierror.New(apierror.BadRequest, "The id of messages[%d] contradicts position. The episode has %d turns: pass position: %[2]d with only the new messages. Nothing was changed", u.index, len(places))
 		default:
-			u.stored, rest = cmp.Or(l.factAt(graph.NodeID(rest[0].id)), rest[0]), rest[1:]
+			u.stored = cmp.Or(l.factAt(graph.NodeID(rest[0].id)), rest[0])
+			rest = rest[1:]
 			if !u.stored.isTombstone() && !u.is(u.stored) {
 				return apierror.New(apierror.BadRequest, "messages[%d] differs from the turn at its position: %s. If all messages are new, pass position: %d. Nothing was changed",
 					u.index, u.stored.line(), len(places))
@@ -192,7 +195,8 @@ func (u *utterance) checkID(turn *fact) error {
 }
 
 func (l *learner) addTurn(u *utterance, at position) {
-	u.subject, u.turn = l.resolve(Entity{Name: u.Speaker}), at
+	u.subject = l.resolve(Entity{Name: u.Speaker})
+	u.turn = at
 	u.statements()[0].names[0] = u.subject.otherName(u.Speaker)
 	l.add(u.fact)
 	l.report.Added++
@@ -200,7 +204,8 @@ func (l *learner) addTurn(u *utterance, at position) {
 
 // reportSkipped counts and names the messages that resend forgotten turns.
 func (l *learner) reportSkipped(names []string) {
-	if l.report.Skipped = len(names); len(names) > maxNamedSkips {
+	l.report.Skipped = len(names)
+	if len(names) > maxNamedSkips {
 		names = append(names[:maxNamedSkips], "more")
 	}
 	if len(names) > 0 {
@@ -219,6 +224,7 @@ func (l *learner) confirmTurn(u *utterance) {
 		f = l.changed[i]
 	}
 	l.change(f)
-	f.embedding, f.message = u.embedding, cmp.Or(u.message, f.message)
+	f.embedding = u.embedding
+	f.message = cmp.Or(u.message, f.message)
 	l.report.Updated++
 }

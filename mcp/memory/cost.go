@@ -47,7 +47,8 @@ func (p *pacer) fail(err error) {
 
 // step counts a little work, and reports whether to go on.
 func (p *pacer) step() bool {
-	if p.steps++; p.steps%stepsPerPace == 0 {
+	p.steps++
+	if p.steps%stepsPerPace == 0 {
 		p.fail(p.pace(p.bytes))
 	}
 	return p.err == nil
@@ -61,7 +62,8 @@ func (p *pacer) checkpoint() bool {
 
 // hold charges memory until the view ends, and is a step.
 func (p *pacer) hold(bytes int64) bool {
-	if p.bytes += bytes; bytes > largeValueBytes {
+	p.bytes += bytes
+	if bytes > largeValueBytes {
 		return p.checkpoint()
 	}
 	return p.step()
@@ -78,7 +80,8 @@ func (p *pacer) holdList(bytes int64) bool {
 // holdDecoded charges properties that a view is about to decode. As with holdList, only the largest count.
 func (p *pacer) holdDecoded(bytes int) bool {
 	more := max(0, int64(bytes)-p.largestDecoded)
-	p.largestDecoded, p.bytes = p.largestDecoded+more, p.bytes+more
+	p.largestDecoded += more
+	p.bytes += more
 	return p.checkpoint()
 }
 

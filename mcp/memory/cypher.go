@@ -312,15 +312,19 @@ func (p *plan) writeNew(s update, f *fact) {
 		return
 	}
 	p.writeEntry(s, f)
-	row["to"], row["type"], row["set"] = f.object.reference(), value.String(f.text), f.withMark(p.view).value()
+	row["to"] = f.object.reference()
+	row["type"] = value.String(f.text)
+	row["set"] = f.withMark(p.view).value()
 	s.do(createRelationship, row.value())
 }
 
 func (p *plan) writeChanged(s update, f *fact) {
 	p.guardFact(s, f)
-	set, dropped := setNode, Properties{}
+	set := setNode
+	dropped := Properties{}
 	if f.form == asRelationship {
-		set, dropped = setRelationship, p.cleared(f)
+		set = setRelationship
+		dropped = p.cleared(f)
 		p.writeEntry(s, f)
 	}
 	s.do(set, p.locate(f).with(Properties{"set": dropped.with(f.withMark(p.view)).value()}).value())
@@ -362,7 +366,8 @@ func (p *plan) writeErased(s update, f *fact) {
 	}
 	if f.added.properties != nil { // it stays as the application's, and must not seem to hold again
 		nulls := p.cleared(f)
-		if delete(nulls, "valid_to"); f.From.After(p.now) {
+		delete(nulls, "valid_to")
+		if f.From.After(p.now) {
 			delete(nulls, "valid_from")
 		}
 		if !slices.ContainsFunc(f.ends(), p.isMarked) { // nothing else shows whose its properties are

@@ -47,7 +47,8 @@ func (v *view) factsOfDate(asked inquiry) (facts []*fact, total int) {
 		s.read("valid_to", Span{From: slices.MaxFunc([]time.Time{s.date.From, s.when.From}, time.Time.Compare)})
 		s.unread = unread
 	}
-	likely, most := mayHave(v.g, v.g.RelationshipProperty, s.date.matches), max(s.room, s.total+minDepth)
+	likely := mayHave(v.g, v.g.RelationshipProperty, s.date.matches)
+	most := max(s.room, s.total+minDepth)
 	for id := range rest {
 		switch {
 		case !likely(id):
@@ -82,10 +83,12 @@ func (s *datedSearch) read(field string, span Span) {
 				if !s.passing[i].has(t.ID) {
 					continue
 				}
-				if count++; count > maxCounted {
+				count++
+				if count > maxCounted {
 					break
 				}
-				if s.unread++; s.total < s.room && count <= s.room+maxDepth/len(s.indexes) {
+				s.unread++
+				if s.total < s.room && count <= s.room+maxDepth/len(s.indexes) {
 					entries = append(entries, entry{t, x})
 				}
 			}

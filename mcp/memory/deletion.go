@@ -60,7 +60,8 @@ func (m Memory) delete(ctx context.Context, limit int, choose func(*deletion)) (
 
 // lacks counts something that was not found, and describes it if the report has room.
 func (d *deletion) lacks(describe func() Missing) {
-	if d.report.NotFoundCount++; d.report.NotFoundCount <= d.limit {
+	d.report.NotFoundCount++
+	if d.report.NotFoundCount <= d.limit {
 		d.report.NotFound = append(d.report.NotFound, describe())
 	}
 }
@@ -71,7 +72,8 @@ func (d *deletion) keep(key any, what string, additions []string) {
 		d.kept = map[any]bool{}
 	}
 	if !d.kept[key] {
-		d.kept[key], d.bytes = true, d.bytes+itemBytes
+		d.kept[key] = true
+		d.bytes += itemBytes
 		d.report.Kept = append(d.report.Kept, shorten(what+", because the memory's tools did not write "+strings.Join(additions, ", "), 3*maxLine))
 	}
 }
@@ -154,7 +156,8 @@ func (d *deletion) finish(m Memory) Deleted {
 		if f.joined || !d.step() {
 			continue
 		}
-		if d.report.Counts.count(f); f.added.properties != nil {
+		d.report.Counts.count(f)
+		if f.added.properties != nil {
 			d.keep(f.key(), fmt.Sprintf("the relationship [%s] loses its sources and the memory's properties, but stays", f.handle()), f.added.additions())
 		}
 		if id, found := d.indexed(f); found {
@@ -181,7 +184,8 @@ func missingFact(text string, among []*fact) Missing {
 	wanted := first(keywords(text), maxTerms)
 	most := max(1, (len(wanted)+1)/2)
 	for _, f := range first(among, maxScanned) {
-		shared, words := 0, wordsOf(f.sentence())
+		shared := 0
+		words := wordsOf(f.sentence())
 		for _, w := range wanted {
 			if slices.ContainsFunc(words, func(own string) bool { return alike(own, w) }) {
 				shared++

@@ -222,7 +222,9 @@ func (f *fact) stored() Properties {
 		propertyStatements: optional(f.encodeStatements()),
 	}
 	if f.form == asNode {
-		p["text"], p["topic"], p["about"] = value.String(f.text), optional(f.topic), value.String(f.subject.name)
+		p["text"] = value.String(f.text)
+		p["topic"] = optional(f.topic)
+		p["about"] = value.String(f.subject.name)
 		if f.turn != "" {
 			p[propertyTurn] = value.String(string(f.turn))
 		}

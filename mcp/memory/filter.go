@@ -58,7 +58,10 @@ func (r *recent) add(f *fact) (said time.Time, counts bool) {
 		return said, false
 	}
 	if said, counts = r.filter.newest(f); counts && !r.listed[f.key()] {
-		if r.list, r.listed[f.key()], r.total = append(r.list, saidFact{f, said}), true, r.total+1; len(r.list) > 2*r.limit {
+		r.list = append(r.list, saidFact{f, said})
+		r.listed[f.key()] = true
+		r.total++
+		if len(r.list) > 2*r.limit {
 			r.trim()
 		}
 	}
@@ -89,7 +92,8 @@ const maxLoaded = 1024
 
 // addFrom adds the latest facts of an index.
 func (r *recent) addFrom(x *sources) {
-	passing, left := x.passing(r.filter), r.limit
+	passing := x.passing(r.filter)
+	left := r.limit
 	if passing == nil || len(passing) > maxLoaded {
 		span := r.filter.Said
 		if r.floor.After(span.From) {
@@ -100,7 +104,8 @@ func (r *recent) addFrom(x *sources) {
 				continue
 			}
 			if said, counts := r.add(x.fact(t.ID)); counts && graph.TermOf(timeValue(said)) == t.Text {
-				if left--; left == 0 {
+				left--
+				if left == 0 {
 					return
 				}
 			}
@@ -140,7 +145,8 @@ func (v *view) latest(w Filter, when Span, limit int) []*fact {
 				r.add(v.relation(id))
 			}
 		}
-		if r.trim(); w != (Filter{}) || !r.floor.IsZero() { // otherwise there is room for facts without a source, which no index has
+		r.trim()
+		if w != (Filter{}) || !r.floor.IsZero() { // otherwise there is room for facts without a source, which no index has
 			return r.facts()
 		}
 	}

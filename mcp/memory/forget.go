@@ -96,7 +96,8 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 			report, err = f.ask(m)
 			return err
 		}
-		if report = f.told; len(f.unknown.names) > 0 && len(report.MayMention) > 0 {
+		report = f.told
+		if len(f.unknown.names) > 0 && len(report.MayMention) > 0 {
 			report.Note = `What has a name that is no entity's is erased only by its id in "mention_ids"`
 		}
 		report.Deleted, report.Preview = f.finish(m), m.Preview
@@ -124,7 +125,8 @@ type forgetting struct {
 }
 
 func (f *forgetting) choose() error {
-	f.chosen, f.erasedEpisodes = map[string]bool{}, map[string]bool{}
+	f.chosen = map[string]bool{}
+	f.erasedEpisodes = map[string]bool{}
 	for _, id := range f.Mentions.IDs {
 		f.chosen[id] = false
 	}
@@ -244,7 +246,8 @@ func (f *forgetting) forget(c *fact) {
 		return
 	}
 	f.peek(c.subject, c.identity())
-	if c = f.known[c.key()]; f.err != nil {
+	c = f.known[c.key()]
+	if f.err != nil {
 		return
 	}
 	picked := slices.DeleteFunc(slices.Clone(c.statements()), func(s *statement) bool { return !f.picks(c, s, f.episode) })
@@ -262,7 +265,8 @@ func (f *forgetting) unsourceEntities() {
 		for _, episode := range textsOf(f.property(id, propertyEpisodes)) {
 			if f.erasedEpisodes[episode] && episode != "" || f.Mentions.All && f.mentions.in(episode) {
 				r := f.record(f.entity(id))
-				r.erasedEpisodes, r.newEpisodes = append(r.erasedEpisodes, episode), []string{""}
+				r.erasedEpisodes = append(r.erasedEpisodes, episode)
+				r.newEpisodes = []string{""}
 			}
 		}
 	}

@@ -97,14 +97,16 @@ func (f *forgetting) considerMention(c *fact) bool {
 	}
 	switch chosen := listed || mentioned && f.Mentions.All; {
 	case mentioned && !f.Mentions.Made:
-		f.told.Undecided, f.bytes = append(f.told.Undecided, line), f.bytes+itemBytes
+		f.told.Undecided = append(f.told.Undecided, line)
+		f.bytes += itemBytes
 		return false
 	case chosen && (inText || !mentioned || listed && f.unknown.in(text)):
 		return true
 	case chosen:
 		certain = append(certain, doubtful...)
 	case resembles, f.mentions.in(c.added.properties.withoutEmbeddings().String()):
-		f.told.MayMention, f.bytes = append(f.told.MayMention, c.cited()), f.bytes+itemBytes
+		f.told.MayMention = append(f.told.MayMention, c.cited())
+		f.bytes += itemBytes
 	}
 	hadEpisode := c.Episode != ""
 	for _, source := range certain {

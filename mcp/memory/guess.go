@@ -53,7 +53,8 @@ func (r *ranking) guessSpelling(t *term) {
 		r.visitWords(fmt.Sprintf("%s %s~%d", query, t.stem, edits), maxCandidates, func(words []string) {
 			for _, word := range words {
 				if stem := fulltext.Stem(word); r.step() && len(t.forms) < known+maxCandidates && t.resembles(word, stem, edits) {
-					t.forms[stem], r.initials[stem[0]] = guessedWeight, true
+					t.forms[stem] = guessedWeight
+					r.initials[stem[0]] = true
 				}
 			}
 		})
@@ -85,7 +86,8 @@ func (r *ranking) guessKin(t *term) {
 			sounds := len(consonants(word)) > 2 && word[0] == t.word[0] && consonants(word) == consonants(t.word)
 			if r.step() && len(t.forms) < maxCandidates && !stopWords[word] &&
 				(sounds && len(letters) > minRoot || len(letters) > 6 && strings.HasPrefix(word, root) || strings.HasSuffix(stem, t.stem) && len(stem) > len(t.stem)+2) {
-				t.forms[stem], r.initials[stem[0]] = relatedWeight, true
+				t.forms[stem] = relatedWeight
+				r.initials[stem[0]] = true
 			}
 		}
 	}
@@ -104,7 +106,8 @@ func consonants(word string) string {
 // guessCompound finds "on call" for "oncall".
 func (r *ranking) guessCompound(t *term) {
 	for at := range t.word {
-		a, b := fulltext.Stem(t.word[:at]), fulltext.Stem(t.word[at:])
+		a := fulltext.Stem(t.word[:at])
+		b := fulltext.Stem(t.word[at:])
 		if at > 0 && r.frequency(a, len(wordFields)) > 0 && r.frequency(b, len(wordFields)) > 0 {
 			t.phrases = append(t.phrases, a+" "+b)
 		}
@@ -148,7 +151,8 @@ func acronyms(words []string, at int) (all []string) {
 	for from := max(0, at-2); from <= at; from++ {
 		initials := ""
 		for i, word := range first(words[from:], 3) {
-			if initials += word[:1]; i > 0 && from+i >= at && !stopWords[initials] {
+			initials += word[:1]
+			if i > 0 && from+i >= at && !stopWords[initials] {
 				all = append(all, initials)
 			}
 		}

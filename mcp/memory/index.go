@@ -92,7 +92,8 @@ func (v *view) words() *fulltext.Index {
 			open = search.Texts
 		}
 		index, err := open()
-		if v.fail(err); err == nil {
+		v.fail(err)
+		if err == nil {
 			v.index = index
 		}
 	}
@@ -107,7 +108,8 @@ func (v *view) ownIndex(name string, fields []string) (graph.Search, bool) {
 
 // partition returns a full-text index, narrowed to the view's scope.
 func (v *view) partition(name string, fields []string) (graph.Search, bool) {
-	if name = v.indexName(name); !v.hasIndex(name) {
+	name = v.indexName(name)
+	if !v.hasIndex(name) {
 		return graph.Search{}, false
 	}
 	search, err := v.search(name, graph.FulltextIndex, v.indexFields(fields))
@@ -137,7 +139,8 @@ func (v *view) buildWords() (*fulltext.Index, error) {
 		return nil, err
 	}
 	var ids []graph.NodeID
-	labels, fields := []string{labelEntity, labelFact, labelEntry}, wordFields
+	labels := []string{labelEntity, labelFact, labelEntry}
+	fields := wordFields
 	if v.namesOnly {
 		labels, fields = labels[:1], fields[:nameFields]
 	}
@@ -160,7 +163,8 @@ func (v *view) buildWords() (*fulltext.Index, error) {
 				return nil, err
 			}
 		}
-		if v.fail(builder.Add(uint64(id), texts)); !v.step() {
+		v.fail(builder.Add(uint64(id), texts))
+		if !v.step() {
 			return nil, v.err
 		}
 	}
@@ -177,7 +181,8 @@ func (v *view) find(query string, limit int) []graph.NodeID {
 		return nil
 	}
 	parsed, err := index.ParseQuery(query, verbatim)
-	if v.fail(err); err != nil {
+	v.fail(err)
+	if err != nil {
 		return nil
 	}
 	hits, err := index.Search(parsed, limit, v.meter())
@@ -203,7 +208,8 @@ func (v *view) nearest(embedding []float32, limit int) []graph.Hit {
 		return nil
 	}
 	s, err := v.search(meaningIndex, graph.VectorIndex, []string{"embedding"})
-	if v.fail(err); err != nil {
+	v.fail(err)
+	if err != nil {
 		return nil
 	}
 	hits, err := s.Nearest(graph.Nearest{Vector: embedding, K: limit, Charge: v.meter()})

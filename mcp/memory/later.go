@@ -53,7 +53,8 @@ func (f *fact) competesWith(other *fact) bool {
 		name := wordsOf(f.subject.name)
 		return each(slices.DeleteFunc(first(keywords(text), maxKeywords), func(word string) bool { return slices.Contains(name, word) }), fulltext.Stem)
 	}
-	a, b := stems(f.text), stems(other.text)
+	a := stems(f.text)
+	b := stems(other.text)
 	shorter := min(len(a), len(b))
 	return 2*len(slices.DeleteFunc(a, func(stem string) bool { return !slices.Contains(b, stem) })) >= shorter
 }

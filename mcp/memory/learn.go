@@ -115,9 +115,11 @@ func (l *learner) tell(outcomes []outcome) {
 		}
 		switch {
 		case touched && o.before == nil:
-			l.report.Added, l.report.Known = l.report.Added+1, l.report.Known-1
+			l.report.Added++
+			l.report.Known--
 		case touched && o.updated():
-			l.report.Updated, l.report.Known = l.report.Updated+1, l.report.Known-1
+			l.report.Updated++
+			l.report.Known--
 		}
 		switch by := o.period.endedAt; {
 		case o.before != nil && o.endedEarlier(), o.before == nil && said[by]:
@@ -140,7 +142,8 @@ func (l *learner) noteCompetitor(f *fact) {
 	var others []*fact
 	for _, other := range l.peek(f.subject, slot{by: byOutgoing, name: typeKey(f.text)}) {
 		if other != f && other.has(l.now) && !other.joined {
-			if others = append(others, other); len(others) > 1 {
+			others = append(others, other)
+			if len(others) > 1 {
 				return
 			}
 		}

@@ -85,7 +85,9 @@ func (p *plan) enforceLimits(s update) error {
 	for _, name := range slices.Sorted(maps.Keys(limits)) {
 		if after := t.byLimit()[name]; after > max(limits[name], before[name]) {
 			refused := apierror.New(apierror.StorageQuotaExceeded, "The scope's %s is %d, and this call would take it from %d to %d. Nothing was changed", name, limits[name], before[name], after)
-			refused.Quota, refused.Limit, refused.Used = "scope_"+name, uint64(limits[name]), uint64(before[name])
+			refused.Quota = "scope_" + name
+			refused.Limit = uint64(limits[name])
+			refused.Used = uint64(before[name])
 			refused.Hint = "forget what is no longer needed, or have the limit raised with limit_scopes"
 			return refused
 		}
@@ -129,7 +131,8 @@ func (m Memory) Scopes(paging Paging) (list ScopeList, err error) {
 			}
 			own := newView(v.g.Graph, name, v.pace)
 			list.Scopes = append(list.Scopes, ScopeUsage{name, own.measure().Usage, own.limits()})
-			room, steps = room-m.Size(list.Scopes[i]), steps+own.steps
+			room = room - m.Size(list.Scopes[i])
+			steps += own.steps
 			v.fail(own.err)
 		}
 		return nil

@@ -34,7 +34,8 @@ func setFrom(list []string) map[string]bool {
 func union(a, b []string) []string {
 	seen := map[string]bool{}
 	return slices.DeleteFunc(slices.Concat(a, b), func(item string) (repeated bool) {
-		repeated, seen[item] = seen[item], true
+		repeated = seen[item]
+		seen[item] = true
 		return repeated
 	})
 }

@@ -103,23 +103,29 @@ func (p *plan) valuesOf(e *entity) Properties {
 
 // membersOf returns an entity's members, brought up to date with its node: they lose what that has lost, and the first gets what none has.
 func (p *plan) membersOf(e *entity) (list memberList) {
-	own, earlier := list.named(""), false
+	own := list.named("")
+	earlier := false
 	for i, text := range textsOf(p.planned(e, propertyMerged)) {
 		m := &member{}
 		if p.step() && json.Unmarshal([]byte(text), m) == nil {
-			if earlier = earlier || i == 0 && m.Name != ""; earlier { // such a list repeats the aliases of an inner merge in the outer one
+			earlier = earlier || i == 0 && m.Name != ""
+			if earlier { // such a list repeats the aliases of an inner merge in the outer one
 				m.Aliases = slices.DeleteFunc(m.Aliases, func(alias string) bool { return list.holder(alias) != own })
 				m.MergedAs = m.Name
-				m.Episodes, own.Episodes, own.Type = []string{fingerprint("")}, []string{fingerprint("")}, e.kind
+				m.Episodes = []string{fingerprint("")}
+				own.Episodes = []string{fingerprint("")}
+				own.Type = e.kind
 			}
 			list.named(e.otherName(m.Name)).absorb(m)
 		}
 	}
-	current, episodes := map[string]string{}, p.episodesOf(e)
+	current := map[string]string{}
+	episodes := p.episodesOf(e)
 	for name, v := range p.valuesOf(e) {
 		current[name] = valueFingerprint(v)
 	}
-	held, known := setFrom(nil), setFrom(each(episodes, fingerprint))
+	held := setFrom(nil)
+	known := setFrom(each(episodes, fingerprint))
 	for _, m := range list {
 		m.Episodes = slices.DeleteFunc(m.Episodes, func(episode string) bool { return !known[episode] })
 		m.Aliases = slices.DeleteFunc(m.Aliases, func(alias string) bool { return !p.step() || !slices.Contains(e.aliases, alias) })
@@ -154,11 +160,17 @@ func (p *plan) membersOf(e *entity) (list memberList) {
 
 // absorb adds what another member has.
 func (m *member) absorb(o *member) {
-	m.Type, m.Labels, m.Episodes = cmp.Or(m.Type, o.Type), union(m.Labels, o.Labels), union(m.Episodes, o.Episodes)
-	m.MergedAs, m.Aliases, m.Shared = cmp.Or(m.MergedAs, o.MergedAs), union(m.Aliases, o.Aliases), union(m.Shared, o.Shared)
+	m.Type = cmp.Or(m.Type, o.Type)
+	m.Labels = union(m.Labels, o.Labels)
+	m.Episodes = union(m.Episodes, o.Episodes)
+	m.MergedAs = cmp.Or(m.MergedAs, o.MergedAs)
+	m.Aliases = union(m.Aliases, o.Aliases)
+	m.Shared = union(m.Shared, o.Shared)
 	m.Mentioned = m.Mentioned || o.Mentioned
-	if maps.Copy(m.Values, o.Values); len(o.Properties)+len(o.Items) > 0 {
-		m.Properties, m.Items = o.Properties, o.Items
+	maps.Copy(m.Values, o.Values)
+	if len(o.Properties)+len(o.Items) > 0 {
+		m.Properties = o.Properties
+		m.Items = o.Items
 	}
 }
 
@@ -186,11 +198,14 @@ func (p *plan) noteDescription(e *entity, given Entity, values Properties) {
 	}
 	list := p.membersOf(e)
 	m := list.of(e.otherName(given.Name))
-	m.Type, m.Aliases, m.Mentioned = cmp.Or(m.Type, given.Type), union(m.Aliases, aliases), false
+	m.Type = cmp.Or(m.Type, given.Type)
+	m.Aliases = union(m.Aliases, aliases)
+	m.Mentioned = false
 	for name, v := range values {
 		has := valueFingerprint(v)
 		for _, other := range list {
-			if delete(other.Properties, name); other == m {
+			delete(other.Properties, name)
+			if other == m {
 				m.Values[name] = has
 			} else if had := other.Values[name]; had != "" && had != has {
 				other.Values[name] = ""

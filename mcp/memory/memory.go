@@ -42,7 +42,8 @@ type Memory struct {
 func (m Memory) read(f func(*view) error) error {
 	return m.Database.View(func(g *graph.Graph, pace func(int64) error) error {
 		v := newView(g, m.Scope, pace)
-		v.writer, v.marks = m.Unmarked, m.Marks
+		v.writer = m.Unmarked
+		v.marks = m.Marks
 		err := f(v)
 		if err == nil {
 			v.checkpoint() // for what it has charged last

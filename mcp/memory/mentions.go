@@ -77,7 +77,8 @@ func (m *mentions) dividedIn(plain string) bool {
 		if initial, _ := utf8.DecodeRuneInString(name); unicode.Is(unicode.Lo, initial) {
 			return true
 		}
-		words, at := strings.Fields(spaceAroundUncased(plain)), 0
+		words := strings.Fields(spaceAroundUncased(plain))
+		at := 0
 		for i, word := range words {
 			if strings.HasPrefix(squeezed[at:], name) && (len(name) >= minJoined || endsWord(words[i:], len(name))) {
 				return true

@@ -34,7 +34,8 @@ func (m Memory) Merge(ctx context.Context, into string, names []string, limit in
 			}
 			for _, e := range g.called(name) {
 				if e != g.target && !slices.Contains(g.sources, e) {
-					g.sources, calledAs[e] = append(g.sources, e), name
+					g.sources = append(g.sources, e)
+					calledAs[e] = name
 				}
 			}
 		}
@@ -112,7 +113,9 @@ func (g *merger) takeValues(e *entity) error {
 	} else if e.kind != "" && typeKey(e.kind) != typeKey(g.target.kind) {
 		g.note("%s had the type %s; %s stays %s", e.name, e.kind, g.target.name, g.target.kind)
 	}
-	r, own, values := g.record(g.target), g.valuesOf(g.target), g.valuesOf(e)
+	r := g.record(g.target)
+	own := g.valuesOf(g.target)
+	values := g.valuesOf(e)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		isField := g.finder().wrote(e, name)
 		switch _, moved := r.set[name]; {
@@ -124,9 +127,11 @@ func (g *merger) takeValues(e *entity) error {
 					"Remove it with Cypher first. Nothing was changed", shorten(e.name, maxLine))
 			}
 		case own[name].IsNull() && isField:
-			r.set[name], r.newFields = values[name], append(r.newFields, name)
+			r.set[name] = values[name]
+			r.newFields = append(r.newFields, name)
 		case own[name].IsNull():
-			r.set[name], r.erasedFields = values[name], append(r.erasedFields, name)
+			r.set[name] = values[name]
+			r.erasedFields = append(r.erasedFields, name)
 		case isField != (slices.Contains(r.newFields, name) || !moved && g.finder().wrote(g.target, name)):
 			return apierror.New(apierror.BadRequest, "%s and %s would share the property %s, which an application has set on only one of them. "+
 				"Remove one of the two with Cypher first. Nothing was changed", shorten(e.name, maxLine), g.report.Into, shorten(name, maxLine))
@@ -144,7 +149,8 @@ func (g *merger) takeValues(e *entity) error {
 // takeMembers gives the target the names, labels and members of an entity, and returns the name that each of its names has there.
 // One that the target has too could not tell the two apart, so what was said under it passes to the name that holds it.
 func (g *merger) takeMembers(e *entity, list memberList) map[string]string {
-	theirs, taken := g.membersOf(e), setFrom(g.target.names())
+	theirs := g.membersOf(e)
+	taken := setFrom(g.target.names())
 	renamed := map[string]string{"": g.target.otherName(e.name)}
 	for _, alias := range e.aliases {
 		renamed[alias] = cmp.Or(theirs.nearest(alias, func(name string) bool { return !taken[name] }), renamed[""])
@@ -156,7 +162,8 @@ func (g *merger) takeMembers(e *entity, list memberList) map[string]string {
 	for _, m := range theirs {
 		for _, alias := range slices.Clone(m.Aliases) {
 			if taken[alias] {
-				m.Aliases, m.Shared = without(m.Aliases, alias), append(m.Shared, alias)
+				m.Aliases = without(m.Aliases, alias)
+				m.Shared = append(m.Shared, alias)
 			}
 		}
 		list.named(cmp.Or(renamed[m.Name], renamed[""])).absorb(m)

@@ -129,7 +129,8 @@ func (v *view) similar(name string) (found []*entity) {
 	query := fulltext.Stem(strings.Join(words, "")) + " " + strings.Join(each(respelled, fulltext.Stem), " ")
 	for _, word := range words {
 		stem := fulltext.Stem(word)
-		if query += " " + stem; len(stem) > 2 && v.frequency(stem, nameFields) == 0 && typos(word+"x") > 0 {
+		query += " " + stem
+		if len(stem) > 2 && v.frequency(stem, nameFields) == 0 && typos(word+"x") > 0 {
 			query += fmt.Sprintf("~%d %s*", max(1, typos(word)), stem)
 		}
 	}

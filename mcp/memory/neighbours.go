@@ -47,7 +47,8 @@ func (r *ranking) passOn(c *candidate, before bool) {
 		case reply:
 			n.beside.raise(&c.worded, replyShare)
 			n.beside.raise(&asked, 1)
-			n.replies, n.besideMeaning = true, max(n.besideMeaning, replyShare*c.meaning)
+			n.replies = true
+			n.besideMeaning = max(n.besideMeaning, replyShare*c.meaning)
 		default:
 			n.beside.raise(&c.worded, neighbourShare/float32(i+1))
 		}
@@ -69,7 +70,8 @@ func (v *view) neighboursOf(f *fact, before bool) (list []*fact) {
 				list = append(list, other)
 			}
 		}
-		if tried++; tried == neighbourWindow || len(list) == maxNeighbours {
+		tried++
+		if tried == neighbourWindow || len(list) == maxNeighbours {
 			break
 		}
 	}
@@ -107,7 +109,8 @@ func (v *view) observationBeside(id graph.NodeID, steps int) (graph.NodeID, bool
 	}
 	ids := v.scopeNodes(labelFact)
 	at, _ := slices.BinarySearch(ids, id)
-	if at += steps; at < 0 || at >= len(ids) {
+	at += steps
+	if at < 0 || at >= len(ids) {
 		return 0, false
 	}
 	return ids[at], true

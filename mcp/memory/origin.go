@@ -49,14 +49,16 @@ func (p *plan) episodesOf(e *entity) []string {
 
 // setEpisodes replaces the propertyEpisodes of an entity that the plan guards as a whole.
 func (p *plan) setEpisodes(e *entity, episodes []string) {
-	if p.record(e).set[propertyEpisodes] = listOf(episodes); slices.Equal(episodes, []string{""}) {
+	p.record(e).set[propertyEpisodes] = listOf(episodes)
+	if slices.Equal(episodes, []string{""}) {
 		p.record(e).set[propertyEpisodes] = value.Null
 	}
 }
 
 // namedIn records that an episode has used a name of an entity.
 func (p *plan) namedIn(e *entity, name, episode string) {
-	r, episodes := p.record(e), p.episodesOf(e)
+	r := p.record(e)
+	episodes := p.episodesOf(e)
 	if !p.planned(e, propertyMerged).IsNull() {
 		list := p.membersOf(e)
 		m := list.of(e.otherName(name))
@@ -76,7 +78,8 @@ func (p *plan) namedIn(e *entity, name, episode string) {
 
 // forgetOrigins removes the episode from propertyEpisodes, and erases the entities of which nothing is left.
 func (f *forgetting) forgetOrigins() {
-	lost, gains := map[*entity]bool{}, map[*entity]bool{}
+	lost := map[*entity]bool{}
+	gains := map[*entity]bool{}
 	for _, erased := range f.erased {
 		lost[erased.subject], lost[erased.object] = true, true
 	}
@@ -88,7 +91,8 @@ func (f *forgetting) forgetOrigins() {
 		if stored.IsNull() {
 			continue
 		}
-		e, episodes := f.entity(id), textsOf(stored)
+		e := f.entity(id)
+		episodes := textsOf(stored)
 		others := without(episodes, f.Episode)
 		switch named := len(others) < len(episodes); {
 		case len(others) == 0 && (named || lost[e]) && !gains[e] && f.isEmpty(e):

@@ -15,7 +15,8 @@ func (d *deletion) orphans() (found []graph.NodeID) {
 	for id := range d.nodes(labelEntity) {
 		for f := range d.linkedFacts(d.entity(id)) {
 			if id, hasNode := d.indexed(f); hasNode {
-				reached[id], d.bytes = true, d.bytes+32
+				reached[id] = true
+				d.bytes += 32
 			}
 		}
 	}

@@ -197,7 +197,8 @@ func (p *plan) checkAdditions() error {
 			additions = f.added.additions()
 		}
 		if id, found := p.indexed(f); found {
-			if additions = append(additions, p.finder().additionsToAbout(id)...); f.joined || f.moved {
+			additions = append(additions, p.finder().additionsToAbout(id)...)
+			if f.joined || f.moved {
 				additions = append(additions, p.finder().additionsToFact(id)...)
 			}
 		}

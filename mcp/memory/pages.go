@@ -85,7 +85,8 @@ func (m Memory) Open(names []string, paging Paging) (Page, error) {
 		var entities []*entity
 		for _, name := range names {
 			found := p.called(name)
-			if entities = append(entities, found...); len(found) == 0 && len(p.NotFound) < maxCandidates {
+			entities = append(entities, found...)
+			if len(found) == 0 && len(p.NotFound) < maxCandidates {
 				p.NotFound = append(p.NotFound, p.missing(name))
 			}
 		}
@@ -117,7 +118,8 @@ func (m Memory) page(paging Paging, fill func(*pager)) (page Page, err error) {
 	}
 	err = m.read(func(v *view) error {
 		p := &pager{view: v, size: m.Size, limit: paging.Limit, room: paging.Budget - frameBytes, start: start, skip: skip, shown: map[factKey]bool{}}
-		p.Entities, p.Relations = []Shown{}, []Link{}
+		p.Entities = []Shown{}
+		p.Relations = []Link{}
 		fill(p)
 		page = p.Page
 		return nil
@@ -137,11 +139,13 @@ func (p *pager) addAll(entities []*entity) {
 
 // add adds an entity whole, and reports whether the page takes more. Only one that is larger than a page is split.
 func (p *pager) add(position int, e *entity) bool {
-	facts, at := p.ordered(p.facts(e)), 0
+	facts := p.ordered(p.facts(e))
+	at := 0
 	if position == p.start {
 		at = min(p.skip, len(facts))
 	}
-	alone, before := len(p.Entities)+len(p.Relations) == 0, len(p.Relations)
+	alone := len(p.Entities)+len(p.Relations) == 0
+	before := len(p.Relations)
 	shown := Shown{Name: e.name, Type: e.kind, Observations: []string{}, Aliases: e.aliases, Properties: brief(p.extras(e))}
 	if alone && p.size(shown) > p.room/2 {
 		shown = Shown{Name: p.cut(e.name, p.room/4), Type: p.cut(e.kind, p.room/8), Observations: []string{}}
@@ -182,7 +186,8 @@ func (p *pager) addFact(to *Shown, f *fact, force bool) bool {
 		if force && p.size(f.text) >= p.room {
 			f.text = p.cut(f.text, p.room)
 		}
-		if p.room -= p.size(f.text) + 1; p.room < 0 {
+		p.room -= p.size(f.text) + 1
+		if p.room < 0 {
 			return false
 		}
 		to.Observations = append(to.Observations, f.text)
@@ -191,7 +196,8 @@ func (p *pager) addFact(to *Shown, f *fact, force bool) bool {
 		if force && p.size(link) >= p.room {
 			link = Link{From: p.cut(link.From, p.room/4), To: p.cut(link.To, p.room/4), Type: p.cut(link.Type, p.room/4)}
 		}
-		if p.room -= p.size(link) + 1; p.room < 0 {
+		p.room -= p.size(link) + 1
+		if p.room < 0 {
 			return false
 		}
 		p.Relations, p.shown[f.key()] = append(p.Relations, link), true
@@ -201,7 +207,8 @@ func (p *pager) addFact(to *Shown, f *fact, force bool) bool {
 
 // cut shortens a text until it takes less than some room, and says so on the page.
 func (p *pager) cut(text string, room int) string {
-	p.Truncated, p.More = true, "long values are cut: raise max_characters. "
+	p.Truncated = true
+	p.More = "long values are cut: raise max_characters. "
 	for length := room; length > 0 && p.size(text) >= room; length = length * 9 / 10 {
 		text = shorten(text, length)
 	}

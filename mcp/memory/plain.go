@@ -49,7 +49,8 @@ func (p *plainWriter) createEntity(given Entity) Written {
 	w, extras := Written{Merged: !e.mentioned}, escaped(given.Extras, without(without(ownProperties, "aliases"), "embedding"))
 	given.Aliases = textsOf(extras["aliases"])
 	delete(extras, "aliases")
-	changed, stored := Properties{}, p.valuesOf(e)
+	changed := Properties{}
+	stored := p.valuesOf(e)
 	p.withoutNulls(fields, stored)
 	for name := range fields {
 		if stored[name].IsNull() && p.hasTopic(e, name) {
@@ -84,7 +85,9 @@ func (p *plainWriter) createEntity(given Entity) Written {
 		}
 	}
 	p.namedIn(e, given.Name, "")
-	w.Name, w.Type, w.Observations = e.name, e.kind, p.addItems(e, given.Name, given.Observations)
+	w.Name = e.name
+	w.Type = e.kind
+	w.Observations = p.addItems(e, given.Name, given.Observations)
 	return w
 }
 
@@ -105,7 +108,8 @@ func (p *plan) mention(name, kind string) *entity {
 	e := p.lookUp(name, kind)
 	if e == nil {
 		e = p.create(name)
-		e.mentioned, p.claimed = true, append(p.claimed, name)
+		e.mentioned = true
+		p.claimed = append(p.claimed, name)
 	}
 	return e
 }
@@ -130,7 +134,8 @@ func (m Memory) CreateRelations(ctx context.Context, relations []Relation) (writ
 				written = append(written, linkOf(f))
 			} else if adds, contradicts := known.properties.compare(r.Properties); adds || contradicts {
 				link := linkOf(f)
-				link.Properties, link.Merged = brief(known.allProperties().with(r.Properties)), true
+				link.Properties = brief(known.allProperties().with(r.Properties))
+				link.Merged = true
 				written = append(written, link)
 			}
 		}

@@ -67,7 +67,8 @@ func (w *plainWriter) write(f *fact, names [2]string) (before *fact) {
 		known = current[i]
 	}
 	if known == nil && w.isFree(f) {
-		if f.statements()[0].names = names; names != [2]string{} && f.form == asItem { // which has no room for a name
+		f.statements()[0].names = names
+		if names != [2]string{} && f.form == asItem { // which has no room for a name
 			f.form = asNode
 		}
 		w.add(f)
@@ -105,9 +106,12 @@ func (w *plainWriter) isFree(f *fact) bool {
 
 // state adds a pending statement of a fact, and returns known, which is that fact as it holds, or nil.
 func (w *plainWriter) state(f *fact, names [2]string, known *fact) *fact {
-	s, after := &statement{Source: Source{SaidAt: w.now}, text: f.text, properties: f.properties, names: names}, new(*f)
+	s := &statement{Source: Source{SaidAt: w.now}, text: f.text, properties: f.properties, names: names}
+	after := new(*f)
 	if known != nil {
-		if after.properties, after.added = known.properties.with(f.properties), known.added; known.From.After(w.now) {
+		after.properties = known.properties.with(f.properties)
+		after.added = known.added
+		if known.From.After(w.now) {
 			s.From, after.From = known.From, known.From
 		}
 	}

@@ -116,7 +116,8 @@ func (p *plan) record(e *entity) *record {
 	r := p.records[e]
 	if r == nil {
 		r = &record{entity: e, set: Properties{}, slots: map[slot][]*fact{}, read: map[slot]bool{}}
-		p.records[e], p.touched = r, append(p.touched, r)
+		p.records[e] = r
+		p.touched = append(p.touched, r)
 		p.hold(plannedEntityBytes)
 	}
 	return r
@@ -191,7 +192,8 @@ func (p *plan) loadTurns(e *entity) {
 func (p *plan) file(r *record, f *fact) bool {
 	bytes := f.bytes() + slotBytes
 	if f.form == asRelationship && p.known[f.key()] != nil {
-		f, bytes = p.known[f.key()], slotBytes
+		f = p.known[f.key()]
+		bytes = slotBytes
 	} else if f.object == nil { // its statements decide about its slots
 		bytes += f.statedBytes()
 	}
@@ -328,7 +330,9 @@ func (p *plan) confirm(e *entity) {
 
 func (p *plan) setKind(e *entity, kind string) {
 	r := p.record(e)
-	e.kind, r.set["entityType"], r.typed = kind, value.String(kind), true
+	e.kind = kind
+	r.set["entityType"] = value.String(kind)
+	r.typed = true
 }
 
 // alias gives an entity another name, and reports whether that is new.
@@ -338,7 +342,8 @@ func (p *plan) alias(e *entity, name string) bool {
 	}
 	p.hold(itemBytes)
 	r := p.record(e)
-	e.aliases, r.newAliases = append(e.aliases, name), append(r.newAliases, name)
+	e.aliases = append(e.aliases, name)
+	r.newAliases = append(r.newAliases, name)
 	p.register(e, name)
 	return true
 }
@@ -371,7 +376,8 @@ func (p *plan) change(f *fact) {
 	}
 	if !p.noted[f] && !f.fresh {
 		p.record(f.subject)
-		p.noted[f], p.changed = true, append(p.changed, f)
+		p.noted[f] = true
+		p.changed = append(p.changed, f)
 	}
 }
 
@@ -380,7 +386,8 @@ func (p *plan) erase(f *fact) {
 	if p.gone[f.key()] || !p.hold(f.bytes()+textBytes) {
 		return
 	}
-	p.gone[f.key()], p.erased = true, append(p.erased, f)
+	p.gone[f.key()] = true
+	p.erased = append(p.erased, f)
 	if f.form == asItem {
 		r := p.record(f.subject)
 		r.erasedItems = append(r.erasedItems, f.text)

@@ -126,7 +126,8 @@ func (v *view) understand(asked inquiry, types map[graph.Type]string) *question 
 	if v.words() == nil {
 		return q
 	}
-	inTypes, texts := map[string]uint64{}, v.words().Len()
+	inTypes := map[string]uint64{}
+	texts := v.words().Len()
 	for t, text := range types {
 		texts += v.typeCount(t)
 		for _, word := range wordsOf(text) {
@@ -136,7 +137,8 @@ func (v *view) understand(asked inquiry, types map[graph.Type]string) *question 
 	}
 	q.occurrences = func(stem string) uint64 { return v.frequency(stem, len(wordFields)-1) + inTypes[stem] }
 	text, named := asked.text, asked.date
-	words, all := first(keywords(text), maxKeywords), float64(texts)
+	words := first(keywords(text), maxKeywords)
+	all := float64(texts)
 	if named != nil && !slices.ContainsFunc(words, func(word string) bool { return !stopWords[word] }) {
 		words = nil // the date is all that is asked
 	}
@@ -152,7 +154,8 @@ func (v *view) understand(asked inquiry, types map[graph.Type]string) *question 
 	q.terms = first(q.terms, maxTerms)
 	if named != nil {
 		var count int
-		if q.ofDate, count = v.factsOfDate(asked); count > len(q.ofDate) {
+		q.ofDate, count = v.factsOfDate(asked)
+		if count > len(q.ofDate) {
 			q.commonDate = named
 		}
 		q.terms = append(first(q.terms, maxTerms-1), term{word: named.text, date: named, weight: rarity(float64(count), all)})
@@ -212,10 +215,12 @@ func (q *question) balance() {
 	guesses := 0
 	for i := range q.terms {
 		t := &q.terms[i]
-		if t.weight /= sum; t.date != nil {
+		t.weight /= sum
+		if t.date != nil {
 			continue
 		}
-		if t.guess = t.guess && guesses < maxGuesses; t.guess {
+		t.guess = t.guess && guesses < maxGuesses
+		if t.guess {
 			guesses++
 		}
 		q.initials[t.stem[0]] = true
@@ -255,7 +260,8 @@ func (q *question) match(text string) (c cover, words int) {
 		}
 	}
 	for word := range fulltext.Split(text) {
-		if words++; !q.initials[word[0]] {
+		words++
+		if !q.initials[word[0]] {
 			continue
 		}
 		found, seen := q.words[word]

@@ -81,7 +81,8 @@ func (d *questionDate) setAbsolute(yearText, monthText, dayText string) (valid b
 	if err != nil {
 		month = 1 + slices.IndexFunc(monthNames, func(name string) bool { return strings.HasPrefix(name, monthText) })
 	}
-	if d.Yearly = yearText == ""; d.Yearly {
+	d.Yearly = yearText == ""
+	if d.Yearly {
 		year = anyYear
 	}
 	d.From = time.Date(year, time.Month(month), max(day, 1), 0, 0, 0, 0, time.UTC)
@@ -103,7 +104,8 @@ func (d *questionDate) setRelative(which, count, unit string, now time.Time) (va
 	d.Relative = true
 	ago, _ := strconv.Atoi(count)
 	steps := map[string]int{"last": -1, "next": 1, "yesterday": -1, "tomorrow": 1}
-	n, today := steps[which]+steps[unit]-ago, now.Truncate(24*time.Hour)
+	n := steps[which] + steps[unit] - ago
+	today := now.Truncate(24 * time.Hour)
 	monday := today.AddDate(0, 0, -(int(today.Weekday())+6)%7)
 	switch weekday := slices.Index(Weekdays, unit); {
 	case unit == "year":
@@ -115,7 +117,8 @@ func (d *questionDate) setRelative(which, count, unit string, now time.Time) (va
 	case unit == "week":
 		d.From, d.To = monday.AddDate(0, 0, 7*n), monday.AddDate(0, 0, 7*n+7)
 	case weekday >= 0:
-		if d.From = monday.AddDate(0, 0, (weekday+6)%7); d.From.Compare(today) != n {
+		d.From = monday.AddDate(0, 0, (weekday+6)%7)
+		if d.From.Compare(today) != n {
 			d.From = d.From.AddDate(0, 0, 7*n)
 		}
 		d.To = d.From.AddDate(0, 0, 1)

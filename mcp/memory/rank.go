@@ -173,15 +173,18 @@ func (r *ranking) consider(f *fact) *candidate {
 	}
 	if r.filter != (Filter{}) {
 		if _, passes := r.filter.newest(f); !passes {
-			if r.seen[f.key()] = nil; f.turn != "" && len(r.filtered) < minDepth {
+			r.seen[f.key()] = nil
+			if f.turn != "" && len(r.filtered) < minDepth {
 				r.filtered = append(r.filtered, r.assess(f))
 			}
 			return nil
 		}
 	}
 	c = r.assess(f)
-	if r.bytes += f.bytes() + 2*itemBytes; !f.overlaps(r.when) {
-		if r.seen[f.key()] = nil; c.own != (cover{}) {
+	r.bytes += f.bytes() + 2*itemBytes
+	if !f.overlaps(r.when) {
+		r.seen[f.key()] = nil
+		if c.own != (cover{}) {
 			r.outside = append(r.outside, c)
 		}
 		return nil
@@ -189,7 +192,8 @@ func (r *ranking) consider(f *fact) *candidate {
 	for _, e := range f.ends() {
 		r.standing(e).context.raise(&c.own, 1)
 	}
-	r.seen[f.key()], r.candidates = c, append(r.candidates, c)
+	r.seen[f.key()] = c
+	r.candidates = append(r.candidates, c)
 	return c
 }
 
@@ -239,11 +243,14 @@ func (r *ranking) assess(f *fact) *candidate {
 // order scores the candidates and sorts them.
 func (r *ranking) order() {
 	for _, c := range r.candidates {
-		all, meaning, exact := c.own, max(c.meaning, c.besideMeaning), float32(0)
+		all := c.own
+		meaning := max(c.meaning, c.besideMeaning)
+		exact := float32(0)
 		for _, e := range c.ends() {
 			s := r.standing(e)
 			all.raise(&s.context, s.share)
-			meaning, exact = max(meaning, s.share*s.meaning), max(exact, s.exact)
+			meaning = max(meaning, s.share*s.meaning)
+			exact = max(exact, s.exact)
 		}
 		for i := range all {
 			all[i] += (1 - all[i]) * c.beside[i]

@@ -22,7 +22,8 @@ func (p *plan) factsOf(entities ...*entity) (list []*fact) {
 				f = p.known[f.key()]
 			}
 			if f != nil && !seen[f] && p.hold(factBytes+textBytes) {
-				list, seen[f] = append(list, f), true
+				list = append(list, f)
+				seen[f] = true
 			}
 		}
 	}
@@ -36,7 +37,8 @@ func (r *revision) reassign(facts []*fact, owner reassignment) (moved []*fact) {
 		if !r.step() {
 			return nil
 		}
-		before, ends := len(r.news), [2]*entity{f.subject, f.object}
+		before := len(r.news)
+		ends := [2]*entity{f.subject, f.object}
 		for _, s := range f.statements() {
 			again, to := *s, ends
 			for i, e := range ends {
@@ -51,7 +53,8 @@ func (r *revision) reassign(facts []*fact, owner reassignment) (moved []*fact) {
 			}
 		}
 		if len(r.news) > before {
-			moved, f.moved = append(moved, f), true
+			moved = append(moved, f)
+			f.moved = true
 		}
 	}
 	return moved
@@ -78,10 +81,12 @@ func (p *plan) relink(e *entity, owner reassignment) (count int) {
 		if p.gone[stored.key()] || stays && names == was {
 			continue
 		}
-		if f.properties[propertyNames] = listOf(names[:]); names == [2]string{} {
+		f.properties[propertyNames] = listOf(names[:])
+		if names == [2]string{} {
 			f.properties[propertyNames] = value.Null
 		}
-		if count++; stays {
+		count++
+		if stays {
 			p.renamed = append(p.renamed, f)
 			continue
 		}
@@ -91,8 +96,10 @@ func (p *plan) relink(e *entity, owner reassignment) (count int) {
 			p.fail(apierror.New(apierror.BadRequest, "%s is an application's, which nothing would show afterwards, since its entities would be from an earlier release. "+
 				"Merge in the other direction. Nothing was changed", relation.cited()))
 		}
-		p.gone[stored.key()], p.copied = true, append(p.copied, stored)
-		f.fresh, p.added = true, append(p.added, f)
+		p.gone[stored.key()] = true
+		p.copied = append(p.copied, stored)
+		f.fresh = true
+		p.added = append(p.added, f)
 	}
 	return count
 }

@@ -252,7 +252,8 @@ func (r *ranking) settings(shown int) []Setting {
 		for _, c := range r.candidates[shown:] {
 			needsTimes := r.when.open() && !c.has(r.now) || r.uncertain(c.fact) || r.upcoming(c.fact)
 			if len(s.Also) < maxAlso && (c.subject == e || c.object == e) && c.form != asEntity && c.turn == "" && !needsTimes && !told[c] {
-				s.Also, told[c] = append(s.Also, shorten(c.sentence(), maxLine)), true
+				s.Also = append(s.Also, shorten(c.sentence(), maxLine))
+				told[c] = true
 			}
 		}
 		return s
@@ -272,7 +273,8 @@ func (r *ranking) notes(q Question) (notes []string) {
 	}
 	others := 0
 	for _, c := range r.outside {
-		if found.raise(&c.own, 1); r.score(&c.own) >= best {
+		found.raise(&c.own, 1)
+		if r.score(&c.own) >= best {
 			others++
 		}
 	}

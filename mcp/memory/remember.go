@@ -159,7 +159,8 @@ func (m Memory) trim(limit int, lists ...*[]string) (omitted int) {
 	for _, list := range lists {
 		*list = (*list)[min(m.Offset, len(*list)):]
 		kept := fitting(m, first(*list, limit), room)
-		omitted, *list = omitted+len(*list)-len(kept), kept
+		omitted = omitted + len(*list) - len(kept)
+		*list = kept
 	}
 	return omitted
 }
@@ -167,7 +168,8 @@ func (m Memory) trim(limit int, lists ...*[]string) (omitted int) {
 // fitting returns the first items of a list that fit into some room.
 func fitting[T any](m Memory, list []T, room int) []T {
 	for i, item := range list {
-		if room -= m.Size(item) + 1; room < 0 {
+		room -= m.Size(item) + 1
+		if room < 0 {
 			return list[:i]
 		}
 	}
@@ -246,13 +248,15 @@ const maxCompared = 500
 func (l *learner) introduce(given Entity) *entity {
 	e := l.create(given.Name)
 	l.claimed = append(append(l.claimed, given.Name), given.Aliases...)
-	if l.report.EntitiesCreated++; l.report.EntitiesCreated == maxCompared+1 {
+	l.report.EntitiesCreated++
+	if l.report.EntitiesCreated == maxCompared+1 {
 		l.note("only the first %d new entities were compared with similar names", maxCompared)
 	}
 	if l.report.EntitiesCreated > maxCompared {
 		return e
 	}
-	similar, words := l.similar(e.name), coreWords(e.name)
+	similar := l.similar(e.name)
+	words := coreWords(e.name)
 	for _, other := range l.fresh {
 		if l.step() && (resemble(words, other.words) || other.answersTo(e.name)) {
 			similar = append(similar, other.entity)

@@ -66,7 +66,8 @@ func (v conversations) inReplyTo(f *fact) string {
 				_, size := utf8.DecodeRuneInString(text[at:])
 				end = max(at+size, maxLine)
 			}
-			if text = shorten(text, end); end > maxLine {
+			text = shorten(text, end)
+			if end > maxLine {
 				text = "…" + strings.ToValidUTF8(text[end-maxLine:], "")
 			}
 		}

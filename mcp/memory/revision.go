@@ -59,7 +59,8 @@ func (r *revision) claimOf(f *fact) *claim {
 			c.events = append(c.events, &event{statement: s, claim: c, home: stored})
 		}
 	}
-	r.byKey[key], r.timeline.claims = c, append(r.timeline.claims, c)
+	r.byKey[key] = c
+	r.timeline.claims = append(r.timeline.claims, c)
 	return c
 }
 
@@ -67,7 +68,8 @@ func (r *revision) claimOf(f *fact) *claim {
 func (r *revision) say(like *fact, s *statement, embedding value.Value) {
 	r.hold(statementBytes + s.properties.bytes())
 	e := &event{statement: s, claim: r.claimOf(like)}
-	r.news, r.embeddings[e] = append(r.news, e), embedding
+	r.news = append(r.news, e)
+	r.embeddings[e] = embedding
 }
 
 // retract removes a statement of a stored fact, which must come from the plan's slots.
@@ -86,7 +88,8 @@ type outcome struct {
 
 // apply derives the timeline, and returns the facts that it has.
 func (r *revision) apply() (outcomes []outcome) {
-	if r.findRivals(); r.err != nil {
+	r.findRivals()
+	if r.err != nil {
 		return nil
 	}
 	if r.keepEdits(r.timeline.derive()) { // a time that was kept may no longer explain another
@@ -105,7 +108,8 @@ func (r *revision) apply() (outcomes []outcome) {
 
 // findRivals loads the rivals of all claims, and theirs in turn.
 func (r *revision) findRivals() {
-	said, declared := map[*claim][]*event{}, map[place][]*claim{}
+	said := map[*claim][]*event{}
+	declared := map[place][]*claim{}
 	for _, e := range r.news {
 		if !r.step() {
 			return
@@ -126,16 +130,19 @@ func (r *revision) findRivals() {
 	}
 	for i := 0; i < len(r.timeline.claims) && r.step(); i++ {
 		c := r.timeline.claims[i]
-		places, withProperties := exposedIn(c.like), 0
+		places := exposedIn(c.like)
+		withProperties := 0
 		for _, e := range slices.Concat(c.events, said[c]) {
-			places, withProperties = append(places, declaredIn(c.like, e.statement)...), withProperties+min(1, len(e.properties))
+			places = append(places, declaredIn(c.like, e.statement)...)
+			withProperties += min(1, len(e.properties))
 		}
 		if withProperties > 1 {
 			r.timeline.rivalries = append(r.timeline.rivalries, &rivalry{claims: []*claim{c}, byProperties: true, exclusive: func(*event) bool { return true }})
 		}
 		for _, at := range places {
 			if !r.examined[at] {
-				if r.examined[at] = true; len(declared[at]) > 0 || r.isDeclared(at) {
+				r.examined[at] = true
+				if len(declared[at]) > 0 || r.isDeclared(at) {
 					r.addRivalry(at, slices.Concat(declared[at], fresh[at]))
 				}
 			}
@@ -194,17 +201,20 @@ func (r *revision) addRivalry(at place, fresh []*claim) {
 			facts = slices.Concat(facts, r.relyOn(at.entity, replaced))
 		}
 	}
-	rivals, seen := &rivalry{}, map[*claim]bool{}
+	rivals := &rivalry{}
+	seen := map[*claim]bool{}
 	for _, c := range slices.Concat(each(facts, r.claimOf), fresh) {
 		if !seen[c] {
-			rivals.claims, seen[c] = append(rivals.claims, c), true
+			rivals.claims = append(rivals.claims, c)
+			seen[c] = true
 		}
 	}
 	rivals.exclusive = func(e *event) bool {
 		return at.by == byReplaced && e.replaced == at.name || at.by == byOutgoing && e.replaces || at.by == byIncoming && e.takesOver
 	}
 	if at.by == byTopic { // a topic applies to all statements of its lane
-		rivals.exclusive, rivals.topic = func(*event) bool { return true }, at.name
+		rivals.exclusive = func(*event) bool { return true }
+		rivals.topic = at.name
 	}
 	r.timeline.rivalries = append(r.timeline.rivalries, rivals)
 }
@@ -230,7 +240,8 @@ func (r *revision) slotWith(e *entity, wanted string) (slot, bool) {
 
 // editStatements removes and adds the events of the revision.
 func (r *revision) editStatements() {
-	sequence, contested := 0, map[*claim]bool{}
+	sequence := 0
+	contested := map[*claim]bool{}
 	for _, rivals := range r.timeline.rivalries {
 		for _, c := range rivals.claims {
 			contested[c] = true
@@ -254,7 +265,8 @@ func (r *revision) editStatements() {
 		c.events = slices.DeleteFunc(c.events, func(e *event) bool { return r.removed[e.statement] })
 		for _, e := range c.events {
 			at := occasion{c, e.Source, e.Span}
-			sequence, known[at] = max(sequence, e.sequence), append(known[at], e)
+			sequence = max(sequence, e.sequence)
+			known[at] = append(known[at], e)
 		}
 	}
 	for i, e := range r.news {
@@ -273,7 +285,8 @@ func (r *revision) editStatements() {
 				r.embeddings[r.news[i]] = given
 			}
 		} else {
-			e.claim.events, known[at] = append(e.claim.events, e), append(known[at], e)
+			e.claim.events = append(e.claim.events, e)
+			known[at] = append(known[at], e)
 		}
 		if contested[e.claim] && e.movedFrom == nil { // a moved statement keeps its place among its rivals
 			sequence++
@@ -284,7 +297,8 @@ func (r *revision) editStatements() {
 
 // store makes the facts of a claim match its periods. A period keeps the id of a fact that had one of its statements.
 func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
-	taken, topics := map[*fact]bool{}, map[string]string{}
+	taken := map[*fact]bool{}
+	topics := map[string]string{}
 	for lane, events := range c.lanes {
 		topics[lane] = topicOf(events)
 	}
@@ -314,7 +328,8 @@ func (r *revision) store(c *claim, periods []*period) (outcomes []outcome) {
 				o.form = asRelationship
 			}
 		} else {
-			o.before, taken[home] = new(*home), true
+			o.before = new(*home)
+			taken[home] = true
 		}
 		o.take(p, topics[p.events[0].lane])
 		if !embedding.IsNull() && (home == nil || !value.Equivalent(embedding, r.embeddingOf(home))) {
@@ -361,9 +376,12 @@ func topicOf(events []*event) string {
 // take sets what a fact derives from its period. Its source is that of the first statement.
 func (f *fact) take(p *period, topic string) {
 	f.said = thin(each(p.events, func(e *event) *statement { return e.statement }))
-	f.Span, f.topic, f.inherited = p.Span, topic, slices.Sorted(maps.Keys(p.inherited))
+	f.Span = p.Span
+	f.topic = topic
+	f.inherited = slices.Sorted(maps.Keys(p.inherited))
 	f.causes = causesOf(p)
-	f.properties, f.Source = p.inherited.with(p.properties), Source{}
+	f.properties = p.inherited.with(p.properties)
+	f.Source = Source{}
 	for _, s := range f.said {
 		if !s.foreign() && (f.SaidAt.IsZero() || s.SaidAt.Before(f.SaidAt)) {
 			f.Source = s.Source

@@ -146,7 +146,8 @@ func (v indexPlanner) missingPartitioned(n needs) (wanted []string) {
 	}
 	room := maxIndexedTypes - len(v.typeIndexes())
 	for _, kind := range slices.Sorted(maps.Keys(n.relations)) {
-		name, count := typeIndexPrefix+fingerprint(kind), n.relations[kind]
+		name := typeIndexPrefix + fingerprint(kind)
+		count := n.relations[kind]
 		if room <= 0 || !v.step() || v.hasIndex(name) || !plainType.MatchString(kind) {
 			continue
 		}
@@ -154,7 +155,8 @@ func (v indexPlanner) missingPartitioned(n needs) (wanted []string) {
 			count += v.typeCount(t)
 		}
 		if count >= minIndexedRelations {
-			wanted, room = append(wanted, createFulltext(name, "()-[n:`"+kind+"`]-()", sourceFields, ofTerms)), room-1
+			wanted = append(wanted, createFulltext(name, "()-[n:`"+kind+"`]-()", sourceFields, ofTerms))
+			room--
 		}
 	}
 	return wanted

@@ -51,7 +51,8 @@ func (v *view) scopeNodes(label string) []graph.NodeID {
 		}
 	}
 	slices.Sort(ids)
-	v.members[label], v.bytes = slices.Compact(ids), v.bytes+8*int64(len(ids))
+	v.members[label] = slices.Compact(ids)
+	v.bytes += 8 * int64(len(ids))
 	return v.members[label]
 }
 
@@ -138,7 +139,8 @@ func (v *view) ownRelationships() map[graph.Type][]graph.RelationshipID {
 	for id := range v.nodes(labelEntity) {
 		v.aboutCount += v.aboutDegree(id)
 		for x := v.g.Expand(id, graph.Outgoing, nil); v.step() && x.Next(); {
-			v.relationships[x.Type()], v.bytes = append(v.relationships[x.Type()], x.Relationship()), v.bytes+8
+			v.relationships[x.Type()] = append(v.relationships[x.Type()], x.Relationship())
+			v.bytes += 8
 		}
 	}
 	if t, _ := v.g.Type(typeAbout); v.aboutCount > 0 && v.relationships[t] == nil {
@@ -198,7 +200,9 @@ func (v *view) nearestInScope(embedding []float32, limit int) (hits []graph.Hit)
 			var dot, a, b float64
 			for i, x := range embedding {
 				y := float64(other[i])
-				dot, a, b = dot+float64(x)*y, a+float64(x)*float64(x), b+y*y
+				dot += float64(x) * y
+				a += float64(x) * float64(x)
+				b += y * y
 			}
 			if b > 0 {
 				hits = append(hits, graph.Hit{ID: uint64(id), Score: (1 + dot/math.Sqrt(a*b)) / 2})

@@ -26,7 +26,8 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 		contains := map[*entity]bool{}
 		for id := range p.nodes(labelEntity) {
 			if e := p.entity(id); !e.mentioned && p.contains(e, part) {
-				containing, contains[e] = append(containing, e), true
+				containing = append(containing, e)
+				contains[e] = true
 			}
 		}
 		r := p.rank(inquiry{text: text, embedding: embedding, when: moment(p.now)}, searchDepth)
@@ -43,13 +44,15 @@ func (m Memory) Search(text string, embedding []float32, paging Paging) (Page, e
 			if !slices.ContainsFunc(r.candidates, r.comesClose) {
 				return
 			}
-			p.Note, p.room = onlySimilar, p.room-len(`,"note":""`+onlySimilar)
+			p.Note = onlySimilar
+			p.room -= len(`,"note":""` + onlySimilar)
 		}
 		exact := 0
 		for _, e := range r.subjects(loose) {
 			switch {
 			case slices.ContainsFunc(e.names(), func(name string) bool { return sameSpelling(name, text) }):
-				best, exact = slices.Insert(best, 0, e.entity), exact+1
+				best = slices.Insert(best, 0, e.entity)
+				exact++
 			case e.mayAnswerTo(text):
 				best = slices.Insert(best, exact, e.entity)
 			case contains[e.entity] || loose && len(best) < maxPartial && e.score >= leastShare*r.candidates[0].score:

@@ -36,11 +36,13 @@ func (v *view) allSources() (indexes []*sources, rest iter.Seq[graph.Relationshi
 	if observations == nil {
 		return nil, nil
 	}
-	indexes, types := []*sources{observations}, v.ownTypes()
+	indexes = []*sources{observations}
+	types := v.ownTypes()
 	for _, d := range v.indexPlanner().typeIndexes() {
 		if t, known := v.g.Type(d.LabelsOrTypes[0]); known && float64(v.typeCount(t)) >= minOwnShare*float64(v.g.TypeCount(t)) {
 			search, err := v.g.Search(d.Name, graph.FulltextIndex)
-			if v.fail(err); err == nil {
+			v.fail(err)
+			if err == nil {
 				x := &sources{view: v, search: search, relations: true}
 				if v.typeCount(t) < v.g.TypeCount(t) {
 					x.own = v.ownRelationships()[t]
@@ -99,7 +101,8 @@ func (s *sources) fact(id uint64) *fact {
 func (s *sources) between(field string, low, high graph.Term, descending bool) iter.Seq[graph.Term] {
 	return func(yield func(graph.Term) bool) {
 		terms, err := s.search.Terms(field, low, high, descending)
-		if s.fail(err); err == nil {
+		s.fail(err)
+		if err == nil {
 			terms(func(t graph.Term) bool {
 				_, own := slices.BinarySearch(s.own, graph.RelationshipID(t.ID))
 				return s.step() && (s.own != nil && !own || yield(t))
@@ -143,7 +146,8 @@ func (s *sources) passing(w Filter) members {
 	ids := members{}
 	low, high := termsOf(text)
 	for t := range s.between(field, low, high, false) {
-		ids, s.bytes = append(ids, t.ID), s.bytes+16
+		ids = append(ids, t.ID)
+		s.bytes += 16
 	}
 	return ids
 }
@@ -157,11 +161,15 @@ func mayHave[ID any](g graph.Reserving, property func(ID, graph.PropertyKey) val
 		}
 		return func(ID) value.Value { return value.Null }
 	}
-	listed, said, from, to := reader(propertyStatements), reader("said_at"), reader("valid_from"), reader("valid_to")
+	listed := reader(propertyStatements)
+	said := reader("said_at")
+	from := reader("valid_from")
+	to := reader("valid_to")
 	var only statement
 	return func(id ID) bool {
 		only.SaidAt, _ = timeOf(said(id))
-		if only.From, _ = timeOf(from(id)); only.dated() {
+		only.From, _ = timeOf(from(id))
+		if only.dated() {
 			only.To, _ = timeOf(to(id))
 		} else {
 			only.To = time.Time{}

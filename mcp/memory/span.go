@@ -22,7 +22,8 @@ func moment(t time.Time) Span { return Span{t, t.Add(time.Nanosecond)} }
 
 // ParseSpan reads a year, month, day or moment in ISO 8601 as the span that it covers. Without a zone it is in UTC.
 func ParseSpan(text string) (Span, bool) {
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return Span{}, false
 	}
 	for _, unit := range []struct {

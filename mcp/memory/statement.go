@@ -103,7 +103,8 @@ const takesOverMark = `"takes_over":true`
 func (f *fact) implied() *statement {
 	s := &statement{Source: f.Source, Span: f.Span, text: f.text, topic: f.topic, properties: f.properties}
 	if s.dated() && s.From.Equal(s.SaidAt) && s.To.IsZero() {
-		s.From, s.bounded = time.Time{}, true
+		s.From = time.Time{}
+		s.bounded = true
 	}
 	return s
 }
@@ -118,7 +119,8 @@ func (f *fact) statements() []*statement {
 		f.said = []*statement{f.implied()}
 		return f.said
 	}
-	f.inherited, f.causes = stored.Inherited, stored.Causes
+	f.inherited = stored.Inherited
+	f.causes = stored.Causes
 	unclaimed := maps.Clone(f.properties) // set by Cypher or create_relations: they stay as long as any statement does
 	maps.DeleteFunc(unclaimed, func(name string, _ value.Value) bool {
 		return slices.Contains(stored.Inherited, name) ||
@@ -178,7 +180,8 @@ func thin(list []*statement) []*statement {
 		return list
 	}
 	type origin struct{ episode, speaker string }
-	repeats, dropped := map[origin][]*statement{}, map[*statement]bool{}
+	repeats := map[origin][]*statement{}
+	dropped := map[*statement]bool{}
 	for _, s := range list {
 		key := origin{s.Episode, s.Speaker}
 		if earlier := repeats[key]; len(earlier) >= maxPlainRepeats {

@@ -144,7 +144,11 @@ func (t *timeline) derive() map[*claim][]*period {
 		c.divide()
 	}
 	all(func(e *event) {
-		if e.at, e.rank, e.endedAt, e.preceded = e.start(), rankStart, nil, false; e.onlyEnds() {
+		e.at = e.start()
+		e.rank = rankStart
+		e.endedAt = nil
+		e.preceded = false
+		if e.onlyEnds() {
 			e.rank = rankEnd
 		}
 	})
@@ -183,7 +187,8 @@ func (t *timeline) findEnds(r *rivalry, members []*event) {
 	for i, e := range members {
 		later := exclusive
 		if r.exclusive(e) {
-			later, exclusive = members[i+1:], exclusive[1:]
+			later = members[i+1:]
+			exclusive = exclusive[1:]
 		}
 		for _, next := range later {
 			if !t.step() {
@@ -217,7 +222,8 @@ func (t *timeline) overrule(r *rivalry) {
 				break
 			}
 			if n.SaidAt.After(e.SaidAt) && r.rivals(e, n) {
-				e.at, e.rank = n.at, rankOverruled
+				e.at = n.at
+				e.rank = rankOverruled
 				break
 			}
 		}
@@ -237,7 +243,9 @@ type period struct {
 }
 
 func (p *period) add(e *event) {
-	p.events, p.endedAt, p.hasForeign = append(p.events, e), earlier(p.endedAt, e.endedAt), p.hasForeign || e.foreign()
+	p.events = append(p.events, e)
+	p.endedAt = earlier(p.endedAt, e.endedAt)
+	p.hasForeign = p.hasForeign || e.foreign()
 	if len(e.properties) > 0 {
 		p.properties, p.statedUnder = p.properties.with(e.properties), maps.Collect(maps.All(p.statedUnder))
 		for name := range e.properties {
@@ -285,7 +293,8 @@ func periodsOf(events []*event) (periods []*period) {
 	}
 	for i, e := range events {
 		if current == nil {
-			if current = begin(e, e.From); !e.onlyEnds() && (e.preceded || e.bounded) {
+			current = begin(e, e.From)
+			if !e.onlyEnds() && (e.preceded || e.bounded) {
 				current.From = e.at
 			}
 			continue
@@ -330,7 +339,8 @@ func endsFollowing(e *event, later []*event) bool {
 // close sets To. endedAt remains only if it is the cause.
 func (p *period) close() {
 	if p.ender != nil && (p.endedAt == nil || !p.ender.To.After(p.endedAt.at)) {
-		p.To, p.endedAt = p.ender.To, nil
+		p.To = p.ender.To
+		p.endedAt = nil
 	} else if p.endedAt != nil {
 		p.To = p.endedAt.at
 	}

@@ -52,7 +52,8 @@ func (v *view) tombstonesAt(prefix position) (found tombstones) {
 	}
 	for id := range ids {
 		if at := v.conversations().positionOf(id); at > prefix && at < prefix+positionEnd {
-			found, v.bytes = append(found, &fact{id: uint64(id), turn: at, message: v.text(id, propertyMessage)}), v.bytes+itemBytes
+			found = append(found, &fact{id: uint64(id), turn: at, message: v.text(id, propertyMessage)})
+			v.bytes += itemBytes
 		}
 	}
 	slices.SortFunc(found, byPosition)
@@ -143,7 +144,8 @@ func (p *plan) isHashed(conversation position, turns []*fact) bool {
 
 // moveTurns gives the turns that stay in a conversation a prefix, which may be the one that they have, and returns their number.
 func (p *plan) moveTurns(from, to position, erased []*fact) (staying int) {
-	gone, count := map[graph.NodeID]bool{}, 0
+	gone := map[graph.NodeID]bool{}
+	count := 0
 	for _, f := range erased {
 		gone[graph.NodeID(f.id)] = true
 	}
@@ -151,16 +153,20 @@ func (p *plan) moveTurns(from, to position, erased []*fact) (staying int) {
 		p.tombstones.moved = map[graph.NodeID]position{}
 	}
 	for id := range p.conversations().turnsBetween(from, from+positionEnd, false) {
-		if count++; gone[id] {
+		count++
+		if gone[id] {
 			continue
 		}
-		if staying++; from != to {
-			p.tombstones.moved[id], p.bytes = to+p.conversations().positionOf(id)[len(from):], p.bytes+itemBytes
+		staying++
+		if from != to {
+			p.tombstones.moved[id] = to + p.conversations().positionOf(id)[len(from):]
+			p.bytes += itemBytes
 		}
 	}
 	for _, f := range p.added {
 		if f.turn.conversation() == from {
-			f.turn, staying = to+f.turn[len(from):], staying+1
+			f.turn = to + f.turn[len(from):]
+			staying++
 		}
 	}
 	p.tombstones.turnGuards = append(p.tombstones.turnGuards, countRow(from, count))

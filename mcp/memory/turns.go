@@ -113,16 +113,22 @@ func (v conversations) scanTurns(low, high position, descending bool) []graph.No
 
 // turnsBeside returns some turns before or after one, the nearest first. It stops where a turn was erased.
 func (v conversations) turnsBeside(f *fact, before bool, most int) (turns []*fact) {
-	low, high, direction := f.turn, f.turn.conversation()+positionEnd, 1
+	low := f.turn
+	high := f.turn.conversation() + positionEnd
+	direction := 1
 	if before {
-		low, high, direction = f.turn.conversation(), f.turn, -1
+		low = f.turn.conversation()
+		high = f.turn
+		direction = -1
 	}
 	for id := range v.turnsBetween(low, high, before) {
 		next := v.factAt(id)
 		if next == nil || direction*(next.turn.number()-f.turn.number()) > 1 {
 			break
 		}
-		if turns, f = append(turns, next), next; len(turns) == most {
+		turns = append(turns, next)
+		f = next
+		if len(turns) == most {
 			break
 		}
 	}
@@ -169,7 +175,8 @@ func (p *plan) guardTurns(s update) {
 			s.check(messageTaken, value.String(f.message))
 		}
 	}
-	end, count := p.turnsAfter.conversation()+positionEnd, int64(0)
+	end := p.turnsAfter.conversation() + positionEnd
+	count := int64(0)
 	for range p.conversations().turnsBetween(p.turnsAfter, end, false) {
 		count++
 	}

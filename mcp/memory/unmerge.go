@@ -16,8 +16,10 @@ func (m Memory) Unmerge(ctx context.Context, from string, names []string, limit 
 }
 
 func (g *merger) separate(names []string) error {
-	list, owners := g.membersOf(g.target), map[string]*entity{"": g.target}
-	facts, known := g.factsOf(g.target), setFrom(g.target.aliases)
+	list := g.membersOf(g.target)
+	owners := map[string]*entity{"": g.target}
+	facts := g.factsOf(g.target)
+	known := setFrom(g.target.aliases)
 	for _, f := range facts {
 		if f.owesToOtherNames() {
 			g.claimOf(f)
@@ -71,7 +73,8 @@ func (g *merger) separate(names []string) error {
 	parts := map[*entity]memberList{}
 	for _, m := range list {
 		e := cmp.Or(ownerOf[m.Name], g.target)
-		if m.Name = e.otherName(m.Name); m.Name == "" {
+		m.Name = e.otherName(m.Name)
+		if m.Name == "" {
 			parts[e] = slices.Insert(parts[e], 0, m)
 		} else {
 			parts[e] = append(parts[e], m)
@@ -100,11 +103,14 @@ func (g *merger) separate(names []string) error {
 func (g *merger) giveNames(e *entity, part memberList, owners map[string]*entity) {
 	var aliases, labels []string
 	for _, m := range part {
-		aliases, labels = slices.Concat(aliases, m.Aliases, m.Shared), union(labels, m.Labels)
+		aliases = slices.Concat(aliases, m.Aliases, m.Shared)
+		labels = union(labels, m.Labels)
 	}
-	r, has := g.record(e), setFrom(aliases)
+	r := g.record(e)
+	has := setFrom(aliases)
 	e.aliases = slices.DeleteFunc(slices.Clone(g.target.aliases), func(alias string) bool { return !has[alias] || owners[alias] != nil })
-	if r.set["aliases"] = listOf(e.aliases); len(e.aliases) == 0 {
+	r.set["aliases"] = listOf(e.aliases)
+	if len(e.aliases) == 0 {
 		r.set["aliases"] = value.Null
 	}
 	if part.kind() != e.kind {
@@ -120,16 +126,19 @@ func (g *merger) giveNames(e *entity, part memberList, owners map[string]*entity
 
 // giveValues leaves a part of the target with those of the target's properties and episodes that its members have.
 func (g *merger) giveValues(e *entity, part memberList) {
-	r, values := g.record(e), g.valuesOf(g.target)
+	r := g.record(e)
+	values := g.valuesOf(g.target)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		_, unrecorded := part[0].Properties[name]
 		switch has := part.hasValue(name) || unrecorded; {
 		case has && e != g.target:
-			if r.set[name] = values[name]; name != "embedding" && g.finder().wrote(g.target, name) {
+			r.set[name] = values[name]
+			if name != "embedding" && g.finder().wrote(g.target, name) {
 				r.newFields = append(r.newFields, name)
 			}
 		case !has && e == g.target:
-			r.set[name], r.erasedFields = value.Null, append(r.erasedFields, name)
+			r.set[name] = value.Null
+			r.erasedFields = append(r.erasedFields, name)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(part[0].Values)) {

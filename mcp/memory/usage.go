@@ -71,7 +71,8 @@ func (t *tally) size(name string, v value.Value) (bytes int64) {
 	if v.IsNull() || name == propertyWrites || name == propertyScope || name == propertyFields {
 		return 0
 	}
-	if t.use(t.keys, name); v.Kind() != value.KindList {
+	t.use(t.keys, name)
+	if v.Kind() != value.KindList {
 		return int64(value.EncodedLen(v))
 	}
 	for _, item := range v.List() {

@@ -171,7 +171,8 @@ func (v *view) facts(e *entity) []*fact {
 	list := v.items(e)
 	bytes := factBytes * int64(len(list))
 	for f := range v.linkedFacts(e) {
-		list, bytes = append(list, f), bytes+f.bytes()
+		list = append(list, f)
+		bytes = bytes + f.bytes()
 		v.holdList(bytes)
 	}
 	return list
@@ -255,7 +256,8 @@ func (v *view) relation(id graph.RelationshipID) *fact {
 func (v *view) subjectOf(id graph.NodeID) (e *entity, about graph.RelationshipID) {
 	for x := v.g.Expand(id, graph.Outgoing, nil); x.Next(); {
 		if (e == nil || x.Relationship() < about) && v.g.TypeName(x.Type()) == typeAbout && v.entity(x.Other()) != nil {
-			e, about = v.entity(x.Other()), x.Relationship()
+			e = v.entity(x.Other())
+			about = x.Relationship()
 		}
 	}
 	return e, about

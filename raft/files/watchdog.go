@@ -94,7 +94,8 @@ func (d *Watchdog) advance(w *watched) (began, exceeded bool) {
 		d.stalled[w] = struct{}{}
 		began = len(d.stalled) == 1
 	}
-	if exceeded = late >= d.limit(); !exceeded {
+	exceeded = late >= d.limit()
+	if !exceeded {
 		w.timer.Reset(d.interval())
 	}
 	return began, exceeded
@@ -106,7 +107,8 @@ func (d *Watchdog) finish(w *watched) {
 	w.timer = nil
 	_, stalled := d.stalled[w]
 	delete(d.stalled, w)
-	waited, last := w.waited, len(d.stalled) == 0
+	waited := w.waited
+	last := len(d.stalled) == 0
 	d.mu.Unlock()
 	if stalled && last && d.Logger != nil {
 		d.Logger.Info("the disk responds again", "call", w.call.Op, "file", w.call.Path, "elapsed_ms", waited.Milliseconds())

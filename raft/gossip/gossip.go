@@ -171,16 +171,24 @@ func settings(config Config, g *Gossip) (*memberlist.Config, error) {
 		return nil, err
 	}
 	s := memberlist.DefaultLANConfig()
-	s.Name, s.Label = config.NodeID, config.ClusterID
-	s.BindAddr, s.BindPort = host, port
-	s.AdvertiseAddr, s.AdvertisePort = advertise, port
-	s.SecretKey, s.Transport = config.Key, config.Transport
-	s.ProbeInterval, s.ProbeTimeout = probeInterval, probeTimeout
-	s.GossipInterval, s.PushPullInterval = gossipInterval, pushPullInterval
+	s.Name = config.NodeID
+	s.Label = config.ClusterID
+	s.BindAddr = host
+	s.BindPort = port
+	s.AdvertiseAddr = advertise
+	s.AdvertisePort = port
+	s.SecretKey = config.Key
+	s.Transport = config.Transport
+	s.ProbeInterval = probeInterval
+	s.ProbeTimeout = probeTimeout
+	s.GossipInterval = gossipInterval
+	s.PushPullInterval = pushPullInterval
 	s.TCPTimeout = tcpTimeout
 	s.EnableCompression = false
 	s.DeadNodeReclaimTime = time.Second // a node may come back at another address
-	s.Delegate, s.Events, s.Alive = delegate{g}, delegate{g}, delegate{g}
+	s.Delegate = delegate{g}
+	s.Events = delegate{g}
+	s.Alive = delegate{g}
 	s.LogOutput = logWriter{config.Logger}
 	return s, nil
 }

@@ -66,7 +66,8 @@ type clockWatch struct {
 
 // check returns why this node's clock makes it unfit to lead, or "". It calls measureSkew on every clockCheckEvery-th call.
 func (w *clockWatch) check(measureSkew func() time.Duration) string {
-	if w.rounds++; w.rounds%clockCheckEvery != 1 {
+	w.rounds++
+	if w.rounds%clockCheckEvery != 1 {
 		return w.reason
 	}
 	w.reason = ""

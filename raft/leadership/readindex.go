@@ -167,7 +167,8 @@ func (r *Reader) remoteIndex(ctx context.Context) (uint64, error) {
 		return 0, fmt.Errorf("node %s sent a read index of %d bytes instead of 8 or 16", leader, len(answer))
 	}
 	index := binary.BigEndian.Uint64(answer)
-	if r.lastRemote.Store(index); len(answer) == 16 {
+	r.lastRemote.Store(index)
+	if len(answer) == 16 {
 		r.engine.Transport().LearnCommit(binary.BigEndian.Uint64(answer[8:]), index)
 	}
 	return index, nil

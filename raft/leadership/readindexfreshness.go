@@ -81,7 +81,8 @@ func (f *freshness) age(applied uint64) (time.Duration, bool) {
 // settle removes the measurements whose index is applied. The caller holds mu.
 func (f *freshness) settle(applied uint64) {
 	for len(f.waiting) > 0 && f.waiting[0].index <= applied {
-		f.known, f.at = true, f.waiting[0].sent
+		f.known = true
+		f.at = f.waiting[0].sent
 		f.waiting = f.waiting[1:]
 	}
 }

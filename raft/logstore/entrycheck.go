@@ -34,7 +34,9 @@ func (c *entryCheck) next(index uint64, value []byte) error {
 	term := found.term(index)
 	before := found.seal.before
 	if damage := len(c.damages); damage > 0 && c.damages[damage-1].Index == index-1 && c.damages[damage-1].Term == 0 {
-		c.damages[damage-1].Term, c.last.term = before, before // only this entry still knows the term of the one before it
+		// only this entry still knows the term of the one before it
+		c.damages[damage-1].Term = before
+		c.last.term = before
 	}
 	follows := c.last.index != 0 && c.last.index == index-1
 	if before != 0 && c.last.index != 0 && (!follows || c.last.term != before) {
@@ -50,7 +52,8 @@ func (c *entryCheck) next(index uint64, value []byte) error {
 // endsAt checks the last entry against a position that was recorded elsewhere, which also tells its term if it is damaged.
 func (c *entryCheck) endsAt(want position) error {
 	if count := len(c.damages); count > 0 && c.damages[count-1] == (Damage{Index: want.index}) {
-		c.damages[count-1].Term, c.last.term = want.term, want.term
+		c.damages[count-1].Term = want.term
+		c.last.term = want.term
 	}
 	if c.last != want {
 		return damaged("the log ends at entry %d, not %d", c.last.index, want.index)

@@ -71,8 +71,10 @@ func (s *segments) rewriteFirst() error {
 // copyListed writes a segment with those entries of another that are not deleted. The caller holds writing.
 func (s *segments) copyListed(old types.SegmentInfo, id uint64) (copied types.SegmentInfo, err error) {
 	copied = old
-	copied.ID, copied.BaseIndex = id, old.MinIndex
-	full, last := !old.SealTime.IsZero(), s.last.Load().index
+	copied.ID = id
+	copied.BaseIndex = old.MinIndex
+	full := !old.SealTime.IsZero()
+	last := s.last.Load().index
 	if full {
 		last = old.MaxIndex
 	}

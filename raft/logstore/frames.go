@@ -41,9 +41,11 @@ func readFrames(content []byte) frames {
 		kind, length := content[at], padded(int(little.Uint32(content[at+frameLengthAt:])))
 		switch {
 		case kind == segment.FrameCommit:
-			open.commit, open.entries = at, len(f.entries)
+			open.commit = at
+			open.entries = len(f.entries)
 			f.batches = append(f.batches, open)
-			open, length = batch{begin: next}, 0
+			open = batch{begin: next}
+			length = 0
 		case length > len(content)-next:
 			return f
 		case kind == segment.FrameEntry:

@@ -115,7 +115,9 @@ func (f *file) readMeta() error {
 		}
 		transactions[i] = native.Uint64(meta[48:])
 		if i == 0 || transactions[1] > transactions[0] {
-			f.root, f.pages, f.txid = native.Uint64(meta[16:]), native.Uint64(meta[40:]), transactions[i]
+			f.root = native.Uint64(meta[16:])
+			f.pages = native.Uint64(meta[40:])
+			f.txid = transactions[i]
 			if err := f.checkFreelist(native.Uint64(meta[32:])); err != nil {
 				return err
 			}

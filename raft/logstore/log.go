@@ -64,7 +64,8 @@ func Open(directory string, fatal func(reason string)) (*Log, error) {
 func OpenThrough(on files.System, directory string, watchdog *files.Watchdog, tests protocol.Knobs) (*Log, error) {
 	log, err := openWith(directory, segmentOptions{boltFiles: boltFiles{system: on}, files: segmentFiles{on}, sizeBytes: segmentBytes}, watchdog.Fatal)
 	if err == nil {
-		log.watchdog, log.delay = watchdog, tests.DelayWrite
+		log.watchdog = watchdog
+		log.delay = tests.DelayWrite
 	}
 	return log, err
 }
@@ -321,7 +322,9 @@ func (l *Log) Since() (entries, sizeBytes uint64) {
 func (l *Log) Snapshotted(index uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.after, l.entries, l.bytes = index, 0, 0
+	l.after = index
+	l.entries = 0
+	l.bytes = 0
 }
 
 // Scan runs a function that reads the whole log, as NewRaft does, and counts the entries after the last snapshot.

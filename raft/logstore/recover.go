@@ -97,7 +97,8 @@ func (r *recovery) recoverTail(tail types.SegmentInfo) (types.SegmentInfo, error
 			last = b
 		}
 	}
-	tail.MaxIndex, tail.IndexStart = tail.BaseIndex+uint64(last.entries)-1, uint64(last.table)
+	tail.MaxIndex = tail.BaseIndex + uint64(last.entries) - 1
+	tail.IndexStart = uint64(last.table)
 	if err := r.check(tail, found); err != nil {
 		return tail, err
 	}

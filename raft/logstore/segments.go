@@ -123,7 +123,8 @@ func (s *segments) StoreLogs(entries []*hraft.Log) error {
 	if err := s.refresh(); err != nil {
 		return err
 	}
-	last, carriers := *s.last.Load(), make([]*hraft.Log, len(entries))
+	last := *s.last.Load()
+	carriers := make([]*hraft.Log, len(entries))
 	room := s.room
 	for i, entry := range entries {
 		value, err := sealEntry(room, entry, last.term)
@@ -131,7 +132,8 @@ func (s *segments) StoreLogs(entries []*hraft.Log) error {
 			return err
 		}
 		room = room[min(len(room), max(len(value), storedBytes(entry))):]
-		last, carriers[i] = position{entry.Index, entry.Term}, &hraft.Log{Index: entry.Index, Data: value}
+		last = position{entry.Index, entry.Term}
+		carriers[i] = &hraft.Log{Index: entry.Index, Data: value}
 	}
 	return s.appendSealed(carriers, last)
 }

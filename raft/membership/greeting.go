@@ -137,7 +137,8 @@ func (g *Greeter) greetAll(targets []string, call func(ctx context.Context, targ
 		calls.Go(func() {
 			var theirs Greeting
 			id, answer, err := call(ctx, target, encoded)
-			if g.peers.ObserveError(err); err == nil && json.Unmarshal(answer, &theirs) == nil {
+			g.peers.ObserveError(err)
+			if err == nil && json.Unmarshal(answer, &theirs) == nil {
 				verdicts[i] = g.compare(ours, id, theirs)
 			}
 		})

@@ -29,7 +29,9 @@ func (n *Network) Leader() (Contact, bool) {
 	leader.Peer, _ = n.Address(id)
 	if gossiping := n.gossip.Load(); gossiping != nil {
 		if node, found := gossiping.Node(id); found {
-			leader.Name, leader.HTTP, leader.Bolt = node.Meta.Name, node.Meta.HTTP, node.Meta.Bolt
+			leader.Name = node.Meta.Name
+			leader.HTTP = node.Meta.HTTP
+			leader.Bolt = node.Meta.Bolt
 		}
 	}
 	return leader, true

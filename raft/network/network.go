@@ -115,7 +115,10 @@ func (n *Network) StartGossip() error {
 
 // newTransport returns a transport for one Raft instance, and fills in the fields of c that concern the peer port, which must be open.
 func (n *Network) NewTransport(c TransportConfig) *Transport {
-	c.Listener, c.Client, c.Advertise, c.Resolve = n.listener, n.client, n.advertise, n.Address
+	c.Listener = n.listener
+	c.Client = n.client
+	c.Advertise = n.advertise
+	c.Resolve = n.Address
 	return newTransport(c)
 }
 

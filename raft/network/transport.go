@@ -62,9 +62,12 @@ type Transport struct {
 // newTransport returns a transport that accepts connections at once. The caller must close it or shut it down.
 func newTransport(c TransportConfig) *Transport {
 	t := &Transport{engine: c.Engine, streams: newStreamLayer(c), requests: make(chan hraft.RPC), stopped: make(chan struct{})}
-	t.claim, t.logger = c.Claim, c.Logger
+	t.claim = c.Claim
+	t.logger = c.Logger
 	t.commits = commitRelay{learned: make(chan struct{}, 1), received: c.Received}
-	t.Tracker, t.Holds, t.AskRoom = c.Progress, c.Holds, t.askRoom
+	t.Tracker = c.Progress
+	t.Holds = c.Holds
+	t.AskRoom = t.askRoom
 	t.NetworkTransport = hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		ServerAddressProvider: serverAddresses(c.Resolve),
 		Logger:                c.Logger,

@@ -61,7 +61,8 @@ func (c *commitRelay) note(request hraft.RPC) {
 // due returns the append that tells the instance of a higher commit index, if there is one.
 func (c *commitRelay) due() (hraft.RPC, bool) {
 	c.mu.Lock()
-	term, index := c.term, min(c.index, c.next.PrevLogEntry)
+	term := c.term
+	index := min(c.index, c.next.PrevLogEntry)
 	c.mu.Unlock()
 	if term != c.next.Term || index <= c.next.LeaderCommitIndex {
 		return hraft.RPC{}, false

@@ -78,10 +78,12 @@ type claimingReader struct {
 // Read implements io.Reader.
 func (r *claimingReader) Read(into []byte) (int, error) {
 	n, err := r.source.Read(into)
-	r.leftBytes, r.unchecked = r.leftBytes-uint64(n), r.unchecked+uint64(n)
+	r.leftBytes -= uint64(n)
+	r.unchecked += uint64(n)
 	if err == nil && !r.failed && (r.unchecked >= recheckBytes || r.leftBytes == 0) {
 		err = roomError(r.claim(r.leftBytes))
-		r.unchecked, r.failed = 0, err != nil
+		r.unchecked = 0
+		r.failed = err != nil
 	}
 	return n, err
 }

@@ -125,7 +125,8 @@ func (c *Client) Close() {
 const maxJoins = 3
 
 func (c *Client) begin(ctx context.Context, nodeID string, class Class, method string, body []byte, noMore bool) (*Stream, error) {
-	over, held := c.linkOf(nodeID, class), len(inFrame(body))
+	over := c.linkOf(nodeID, class)
+	held := len(inFrame(body))
 	if err := over.enter(ctx, held); err != nil {
 		return nil, notTaken("reach node "+nodeID, err)
 	}

@@ -74,7 +74,8 @@ func (e *exchange) deliver(f frame) error {
 func (e *exchange) grant(bytes int) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.credit += bytes; e.credit > windowBytes {
+	e.credit += bytes
+	if e.credit > windowBytes {
 		return fmt.Errorf("peer window grew beyond %d bytes", windowBytes)
 	}
 	e.wakeSender()
@@ -145,7 +146,8 @@ func (e *exchange) pop() (next frame, found bool, grant int, err error) {
 	}
 	next = e.frames[0]
 	e.frames[0] = frame{}
-	if e.frames = e.frames[1:]; len(e.frames) == 0 {
+	e.frames = e.frames[1:]
+	if len(e.frames) == 0 {
 		e.frames = e.first[:0]
 	}
 	if next.kind == kindData {

@@ -122,9 +122,11 @@ func (l *link) doubt(connection *conn) {
 			alive = append(alive, old)
 		}
 	}
-	if l.retired = alive; len(alive) == maxRetired {
+	l.retired = alive
+	if len(alive) == maxRetired {
 		return
 	}
-	l.current, l.retired = nil, append(alive, connection)
+	l.current = nil
+	l.retired = append(alive, connection)
 	connection.retire()
 }

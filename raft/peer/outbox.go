@@ -148,7 +148,8 @@ func (o *outbox) take() []byte {
 		return nil
 	}
 	batch := o.pending
-	o.pending, o.spare = o.spare, nil
+	o.pending = o.spare
+	o.spare = nil
 	o.taken += uint64(len(batch))
 	o.admit()
 	return batch

@@ -106,7 +106,8 @@ const maxTogetherBytes = MaxCommandBytes
 func together(commands [][]byte, from int) (to int) {
 	size := 0
 	for to = from; to < len(commands); to++ {
-		if size += int(weight(commands[to])); to > from && size > maxTogetherBytes || len(commands[to]) > MaxCommandBytes {
+		size += int(weight(commands[to]))
+		if to > from && size > maxTogetherBytes || len(commands[to]) > MaxCommandBytes {
 			break
 		}
 	}

@@ -161,7 +161,8 @@ func (r *hold) expired() bool {
 func (h *Holds) advance(r *hold, index uint64) {
 	if index > r.index {
 		r.reads.pending += h.sizes.after(r.index) - h.sizes.after(index)
-		r.index, r.progressed = index, time.Now()
+		r.index = index
+		r.progressed = time.Now()
 	}
 }
 
@@ -174,7 +175,8 @@ func (h *Holds) Update() {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.budgetBytes, h.short = h.sizes.after(h.deleted)+spareBytes, short
+	h.budgetBytes = h.sizes.after(h.deleted) + spareBytes
+	h.short = short
 	for name, index := range archives {
 		if h.holds[name] == nil {
 			h.holds[name] = &hold{archive: true, index: index, progressed: time.Now()}

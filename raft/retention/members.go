@@ -49,7 +49,10 @@ func (t Transfer) Write(data []byte) (int, error) {
 func (t Transfer) End(installed bool) {
 	t.holds.mu.Lock()
 	defer t.holds.mu.Unlock()
-	t.hold.snapshotBytes, t.hold.sentBytes, t.hold.progressed, t.hold.suspended = 0, 0, time.Now(), !installed
+	t.hold.snapshotBytes = 0
+	t.hold.sentBytes = 0
+	t.hold.progressed = time.Now()
+	t.hold.suspended = !installed
 }
 
 // Acknowledged records that a member has the log up to an index, while it was committed up to another.
@@ -81,7 +84,8 @@ func (h *Holds) Mirror(nodeID string, leaders Status) {
 		return
 	}
 	r := h.follow(nodeID, leaders.Index)
-	r.durable, r.progressed = true, time.Now()
+	r.durable = true
+	r.progressed = time.Now()
 }
 
 // follow creates or advances the hold of a member. The caller holds mu.
@@ -92,6 +96,7 @@ func (h *Holds) follow(nodeID string, index uint64) *hold {
 		h.holds[nodeID] = r
 	}
 	h.advance(r, index)
-	r.index, r.suspended = index, false
+	r.index = index
+	r.suspended = false
 	return r
 }

@@ -33,7 +33,9 @@ type speed struct {
 
 func (s *speed) sample(elapsed time.Duration) {
 	weight := math.Exp(-elapsed.Seconds() / speedWindow.Seconds())
-	s.bytes, s.seconds, s.pending = s.bytes*weight+float64(s.pending), s.seconds*weight+elapsed.Seconds(), 0
+	s.bytes = s.bytes*weight + float64(s.pending)
+	s.seconds = s.seconds*weight + elapsed.Seconds()
+	s.pending = 0
 }
 
 func (s *speed) perSecond() float64 { return s.bytes / max(s.seconds, 1) }
@@ -52,7 +54,8 @@ func (r *hold) active() bool {
 // reader is close to the end: one that is slower than the writes would otherwise stay at that half. The caller holds mu.
 func (h *Holds) pace() {
 	elapsed := time.Since(h.updated)
-	h.updated, h.pacer.bytesPerSecond = time.Now(), 0
+	h.updated = time.Now()
+	h.pacer.bytesPerSecond = 0
 	h.writes.sample(elapsed)
 	for _, r := range h.holds {
 		r.reads.sample(elapsed)

@@ -79,7 +79,8 @@ func (t *ReplicationTracker) update(term uint64, nodeID string, change func(*fol
 		return
 	}
 	if term > t.term || t.followers == nil {
-		t.term, t.followers = term, map[string]*follower{}
+		t.term = term
+		t.followers = map[string]*follower{}
 	}
 	if t.followers[nodeID] == nil {
 		t.followers[nodeID] = &follower{acknowledged: time.Now()}
@@ -97,7 +98,9 @@ func (f *follower) measure(now time.Time, applied, behind uint64) {
 		f.speed += weight * (float64(applied-min(applied, f.applied))/span - f.speed)
 		f.gain += weight * ((float64(f.behind)-float64(behind))/span - f.gain)
 	}
-	f.measured, f.applied, f.behind = now, applied, behind
+	f.measured = now
+	f.applied = applied
+	f.behind = behind
 }
 
 func (f *follower) progress(now time.Time) Progress {

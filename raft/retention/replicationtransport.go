@@ -43,7 +43,9 @@ func (t RecordingTransport) InstallSnapshot(id hraft.ServerID, target hraft.Serv
 	err := t.NetworkTransport.InstallSnapshot(id, target, request, response, io.TeeReader(data, io.MultiWriter(transfer, sentCounter(update))))
 	transfer.End(err == nil && response.Success)
 	update(func(f *follower) {
-		f.snapshotBytes, f.sentBytes, f.measured = 0, 0, time.Time{}
+		f.snapshotBytes = 0
+		f.sentBytes = 0
+		f.measured = time.Time{}
 		if err == nil && response.Success {
 			f.acknowledged = time.Now()
 		}

@@ -48,7 +48,8 @@ func (s *sizes) offset(index uint64) int64 {
 	case 0:
 		return s.marks[0].offset
 	}
-	low, high := s.marks[i-1], s.marks[i]
+	low := s.marks[i-1]
+	high := s.marks[i]
 	return low.offset + int64(float64(high.offset-low.offset)*float64(index-low.index)/float64(high.index-low.index))
 }
 

@@ -92,7 +92,8 @@ func (g *Group[T]) run(current *flight[T]) {
 		cancel()
 		close(current.done)
 		g.mu.Lock()
-		current, g.gather = g.gather, nil
+		current = g.gather
+		g.gather = nil
 		g.sent = current
 		g.mu.Unlock()
 	}

@@ -52,7 +52,8 @@ func New(config Config) *Round {
 func (r *Round) Confirm(ctx context.Context, term uint64) error {
 	voters := r.config.Voters()
 	needed := len(voters)/2 + 1
-	agreed, others := 0, make([]string, 0, len(voters))
+	agreed := 0
+	others := make([]string, 0, len(voters))
 	for _, voter := range voters {
 		if voter == r.config.Self {
 			agreed++

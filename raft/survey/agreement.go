@@ -34,7 +34,8 @@ func beyondSkew(ms int64) bool { return max(ms, -ms) > MaxClockSkew.Milliseconds
 
 // Clocks asks no node. A step of this host's clock has no effect until a survey finds it in a majority.
 func (m *Monitor) Clocks() Clocks {
-	own, a := m.config.Clock().UnixMilli(), m.agreed.Load()
+	own := m.config.Clock().UnixMilli()
+	a := m.agreed.Load()
 	if a == nil {
 		return Clocks{NowMs: own}
 	}
@@ -49,7 +50,8 @@ func (m *Monitor) Clocks() Clocks {
 
 // CompareClocks surveys the members, and notes the time of their majority.
 func (m *Monitor) CompareClocks() Status {
-	asked, askedMs := time.Now(), m.config.Clock().UnixMilli()
+	asked := time.Now()
+	askedMs := m.config.Clock().UnixMilli()
 	status := m.Status(m.life.Context())
 	next := agreement{timeMs: m.config.Clock().UnixMilli(), at: time.Now()}
 	if took := next.at.Sub(asked); took > MaxClockSkew/2 || beyondSkew(next.timeMs-askedMs) {
@@ -57,7 +59,8 @@ func (m *Monitor) CompareClocks() Status {
 	}
 	voters := status.Voters().Voters
 	offset, found := majorityOffset(votersOffsets(status), voters)
-	next.timeMs, next.current = next.timeMs+offset.Milliseconds(), found
+	next.timeMs += offset.Milliseconds()
+	next.current = found
 	next.sole = voters == 1 && slices.ContainsFunc(status.Members, func(v Member) bool { return v.Voter && v.ID == m.config.NodeID })
 	last := m.agreed.Load()
 	if last == nil && !found {
@@ -65,12 +68,15 @@ func (m *Monitor) CompareClocks() Status {
 	}
 	if last != nil {
 		if time.Since(last.steppedAt) < stepMemory {
-			next.stepsMs, next.steppedAt = last.stepsMs, last.steppedAt
+			next.stepsMs = last.stepsMs
+			next.steppedAt = last.steppedAt
 		}
 		if step := next.timeMs - last.nowMs(); !found {
-			next.timeMs, next.at = last.timeMs, last.at
+			next.timeMs = last.timeMs
+			next.at = last.at
 		} else if beyondSkew(step) {
-			next.stepsMs, next.steppedAt = next.stepsMs+step, next.at
+			next.stepsMs += step
+			next.steppedAt = next.at
 		}
 	}
 	m.agreed.Store(&next)

@@ -53,6 +53,7 @@ func offMedian(offsets []time.Duration) time.Duration {
 		return 0
 	}
 	slices.Sort(offsets)
-	low, high := offsets[(len(offsets)-1)/2], offsets[len(offsets)/2]
+	low := offsets[(len(offsets)-1)/2]
+	high := offsets[len(offsets)/2]
 	return max(0, low, -high)
 }

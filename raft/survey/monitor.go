@@ -122,7 +122,8 @@ func (m *Monitor) describe(server hraft.Server, answer *Report, status Status) M
 	id := string(server.ID)
 	member := Member{ID: id, Role: RoleLearner, State: StateDead, LastContact: m.peers.SinceContact(id)}
 	member.Peer, _ = m.peers.Address(id)
-	if member.Voter = server.Suffrage == hraft.Voter; member.Voter {
+	member.Voter = server.Suffrage == hraft.Voter
+	if member.Voter {
 		member.Role = RoleVoter
 	}
 	if id == status.Leader {
@@ -133,7 +134,10 @@ func (m *Monitor) describe(server hraft.Server, answer *Report, status Status) M
 	}
 	if gossiping := m.peers.Gossip(); gossiping != nil {
 		if node, found := gossiping.Node(id); found {
-			member.Name, member.HTTP, member.Version, member.Bolt = node.Meta.Name, node.Meta.HTTP, node.Meta.Version, node.Meta.Bolt
+			member.Name = node.Meta.Name
+			member.HTTP = node.Meta.HTTP
+			member.Version = node.Meta.Version
+			member.Bolt = node.Meta.Bolt
 			if node.Alive {
 				member.State = StateSuspect
 			}
@@ -143,15 +147,27 @@ func (m *Monitor) describe(server hraft.Server, answer *Report, status Status) M
 		member.LastContact = 0
 	}
 	if answer != nil {
-		member.State, member.Name, member.HTTP, member.Version = StateAlive, answer.Name, answer.HTTP, answer.Version
-		member.Bolt, member.Revision, member.ClockOffset = answer.Bolt, answer.Revision, answer.clockOffset
-		member.Disk, member.DiskTotal, member.diskTight = answer.Disk, answer.DiskTotal, answer.DiskTight
+		member.State = StateAlive
+		member.Name = answer.Name
+		member.HTTP = answer.HTTP
+		member.Version = answer.Version
+		member.Bolt = answer.Bolt
+		member.Revision = answer.Revision
+		member.ClockOffset = answer.clockOffset
+		member.Disk = answer.Disk
+		member.DiskTotal = answer.DiskTotal
+		member.diskTight = answer.DiskTight
 		member.DiskNeeded = answer.DiskNeeded
-		member.CertificateExpiry, member.AuthorityExpiry = answer.CertificateExpiry, answer.AuthorityExpiry
-		member.Peer, member.AppliedIndex, member.DiskFree = answer.Peer, answer.Applied, answer.DiskFree
-		member.ResidentBytes, member.Level = answer.Resident, max(firstLevel, answer.Level)
+		member.CertificateExpiry = answer.CertificateExpiry
+		member.AuthorityExpiry = answer.AuthorityExpiry
+		member.Peer = answer.Peer
+		member.AppliedIndex = answer.Applied
+		member.DiskFree = answer.DiskFree
+		member.ResidentBytes = answer.Resident
+		member.Level = max(firstLevel, answer.Level)
 		member.Behind = status.CommitIndex - min(status.CommitIndex, answer.Applied)
-		member.DiskStall, member.Damaged = answer.DiskStall, answer.Damaged
+		member.DiskStall = answer.DiskStall
+		member.Damaged = answer.Damaged
 	}
 	return member
 }

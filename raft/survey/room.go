@@ -81,16 +81,21 @@ func (m *Monitor) ClaimRoom(tenant tenancy.ID, sizeBytes, storedBytes uint64) er
 // as well, and are not claimed yet. The claim fails only if the quorum depends on a voter without that room, so that one full disk
 // stops no update.
 func (m *Monitor) ClaimRewrite(tenant tenancy.ID, sizeBytes, laterBytes uint64) error {
-	members, own, c := m.Last().Members, m.ownDisk(), &m.claims
+	members := m.Last().Members
+	own := m.ownDisk()
+	c := &m.claims
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	voters, roomy, lacking := 0, 0, ""
+	voters := 0
+	roomy := 0
+	lacking := ""
 	for i := range members {
 		member, disk := &members[i], &members[i]
 		if !member.Voter {
 			continue
 		}
-		if voters++; member.ID == m.config.NodeID {
+		voters++
+		if member.ID == m.config.NodeID {
 			disk = &own
 		}
 		if measured := disk.DiskNeeded > 0 || disk.diskTight; measured && sizeBytes+laterBytes > c.left(tenant, m.roomOf(disk)) {
@@ -116,12 +121,14 @@ func (m *Monitor) ownDisk() Member {
 // measuredRoom returns the least that a voter's disk can take, and the name of that voter.
 func (m *Monitor) measuredRoom() (least uint64, node string) {
 	own := m.ownDisk()
-	least, node = m.roomOf(&own), m.config.Name
+	least = m.roomOf(&own)
+	node = m.config.Name
 	members := m.Last().Members
 	for i := range members {
 		member := &members[i]
 		if room := m.roomOf(member); room < least && member.Voter && member.ID != m.config.NodeID {
-			least, node = room, member.Title()
+			least = room
+			node = member.Title()
 		}
 	}
 	return least, node

@@ -76,7 +76,9 @@ func (c *conn) Write(data []byte) (int, error) {
 func (c *conn) run(op string, t *transfer, data []byte, poll func(try func(uintptr) bool) error) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.data, t.done, t.errno = data, 0, 0
+	t.data = data
+	t.done = 0
+	t.errno = 0
 	err := poll(t.try)
 	t.data = nil
 	if err == nil && t.errno == 0 {
@@ -91,7 +93,8 @@ func (c *conn) run(op string, t *transfer, data []byte, poll func(try func(uintp
 }
 
 func (c *conn) tryRead(fd uintptr) (over bool) {
-	if over = c.in.call(receive, fd) != syscall.EAGAIN; !over {
+	over = c.in.call(receive, fd) != syscall.EAGAIN
+	if !over {
 		c.streak.Store(0)
 	}
 	return over
@@ -113,7 +116,8 @@ func (t *transfer) call(move func(fd uintptr, data []byte) (int, syscall.Errno),
 	for errno == syscall.EINTR {
 		n, errno = move(fd, next)
 	}
-	if t.errno = errno; errno == 0 {
+	t.errno = errno
+	if errno == 0 {
 		t.done += n
 	}
 	return errno

@@ -208,7 +208,10 @@ func (s *applier) open(o Open) {
 		s.refuse("open", tenancy.ID{}, found.Number, ErrIncarnation)
 	default:
 		n := s.cluster.node(found.Number)
-		n.Incarnation, n.Renewed, n.RenewedSeq, n.ExpiredSeq = o.Incarnation, 0, 0, s.cluster.Seq
+		n.Incarnation = o.Incarnation
+		n.Renewed = 0
+		n.RenewedSeq = 0
+		n.ExpiredSeq = s.cluster.Seq
 	}
 }
 
@@ -232,7 +235,8 @@ func (s *applier) renew(r Renew) {
 	case r.Report <= n.Renewed || r.Applied >= s.cluster.Seq:
 		s.refuse("renew", tenancy.ID{}, r.Node, ErrStale)
 	default:
-		n.Renewed, n.RenewedSeq = r.Report, s.cluster.Seq
+		n.Renewed = r.Report
+		n.RenewedSeq = s.cluster.Seq
 		n.Confirmed = max(n.Confirmed, r.Applied)
 	}
 }

@@ -50,7 +50,8 @@ func (b *Book) dropFinishedMonths(keepPrevious bool) {
 // reportedMonth returns the month that a usage report refers to, or nil if it has been deleted. The month before the
 // current one is created on demand: it is missing only if no usage was reported for it so far.
 func (b *Book) reportedMonth(period Period) *Month {
-	m, current := b.month(period), len(b.Months)-1
+	m := b.month(period)
+	current := len(b.Months) - 1
 	if m != nil || period.Next() != b.Months[current].Period {
 		return m
 	}

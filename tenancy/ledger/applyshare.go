@@ -17,7 +17,10 @@ func (s *applier) giveUp(g GiveUp) {
 		return
 	}
 	share := b.share(g.Node)
-	share.Rate, share.Held, share.Fill, share.Seq = Rate{}, Rate{}, 0, s.cluster.Seq
+	share.Rate = Rate{}
+	share.Held = Rate{}
+	share.Fill = 0
+	share.Seq = s.cluster.Seq
 }
 
 // setShares changes nodes' shares of rate limits: first the reductions, then the increases, as far as the tenant's

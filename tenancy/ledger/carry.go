@@ -22,7 +22,8 @@ type Final struct {
 // holds count as lost.
 func (b *Book) Carry(cluster *Cluster, period Period, finals []Final) Carry {
 	month, _ := b.Month(period)
-	carry, open := Carry{Period: period, Totals: month.Totals, Lost: month.Lost}, slices.Clone(month.Leases)
+	carry := Carry{Period: period, Totals: month.Totals, Lost: month.Lost}
+	open := slices.Clone(month.Leases)
 	for _, f := range finals {
 		if f.Period != period {
 			continue
@@ -30,7 +31,8 @@ func (b *Book) Carry(cluster *Cluster, period Period, finals []Final) Carry {
 		node, _ := cluster.NodeByID(f.Node)
 		unreported := f.Spent
 		if at := slices.IndexFunc(open, func(l Lease) bool { return l.Node == node.Number && l.Incarnation == f.Incarnation }); at >= 0 {
-			unreported, open = f.Spent.Minus(open[at].Spent), slices.Delete(open, at, at+1)
+			unreported = f.Spent.Minus(open[at].Spent)
+			open = slices.Delete(open, at, at+1)
 		}
 		carry.Totals = carry.Totals.plus(unreported)
 	}
@@ -51,7 +53,8 @@ func (b *Book) Carried(c Carry) (next *Book, elsewhere Totals) {
 	}
 	if m := next.month(c.Period); m != nil {
 		elsewhere = c.Totals.Minus(m.Totals)
-		m.Totals, m.Lost = m.Totals.plus(elsewhere), c.Lost
+		m.Totals = m.Totals.plus(elsewhere)
+		m.Lost = c.Lost
 	}
 	return next, elsewhere
 }

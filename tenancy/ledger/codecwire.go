@@ -85,7 +85,11 @@ func DecodeReport(data []byte) (*Report, error) {
 		return &Report{Node: r.string(MaxNodeID), Incarnation: r.uint(), Seq: r.uint(), Applied: r.uint(),
 			Entries: readList(r, MaxReportEntries, func(r *reader) Entry {
 				e := Entry{Tenant: r.tenant(), Period: r.period(), Incarnation: r.uint(), Returned: r.units(), Drawn: r.units(), Spent: r.totals()}
-				e.Closed, e.Unknown, e.AskRequests, e.AskWrites, e.Starved = r.bool(), r.bool(), r.bool(), r.bool(), r.bool()
+				e.Closed = r.bool()
+				e.Unknown = r.bool()
+				e.AskRequests = r.bool()
+				e.AskWrites = r.bool()
+				e.Starved = r.bool()
 				e.Demand, e.GaveUp = r.uint(), r.uint()
 				return e
 			})}

@@ -57,7 +57,8 @@ func (r *Consent) Give(to, former Lender, now int64) ConsentReply {
 		return ConsentReply{To: r.holder}
 	}
 	again := r.holder == to
-	r.holder, r.ends = to, now+int64(ConsentWait)
+	r.holder = to
+	r.ends = now + int64(ConsentWait)
 	return ConsentReply{Given: true, To: to, Fresh: now < r.freshUntil, Again: again}
 }
 
@@ -103,7 +104,8 @@ func (w *consents) record(node string, reply ConsentReply, asked int64) {
 			if !reply.Again {
 				one.first = asked
 			}
-			one.fresh, one.until = reply.Fresh, max(one.until, until)
+			one.fresh = reply.Fresh
+			one.until = max(one.until, until)
 			return
 		}
 	}

@@ -49,7 +49,9 @@ func (x *rateState) applyGrace(loan *Loan, ask TokenRequest, whole Pace, expecte
 		loan.Left = max(loan.Left, min(loan.Left+x.local.Burst, minus(whole.level(x.reference, now)/Micro, minus(loan.Ahead, ask.Spent))))
 	}
 	if expected && whole.Wait(x.reference, now) == 0 {
-		loan.Retry, loan.NextNs, loan.TurnNs = true, min(loan.NextNs, recallPoll), min(loan.TurnNs, recallPoll)
+		loan.Retry = true
+		loan.NextNs = min(loan.NextNs, recallPoll)
+		loan.TurnNs = min(loan.TurnNs, recallPoll)
 		return
 	}
 	if x.pace.tolerance == 0 || x.pace.interval > int64(GraceWait) {
@@ -57,7 +59,8 @@ func (x *rateState) applyGrace(loan *Loan, ask TokenRequest, whole Pace, expecte
 	}
 	// Queued statements need no grace, but have the first claim to the reference bucket's tokens.
 	admitted, queued := loan.Now-loan.Served.Total(), loan.Queue.Total()
-	inGrace, unclaimed := minus(ask.InGrace, admitted), minus(whole.level(x.reference, now)/Micro, queued)
+	inGrace := minus(ask.InGrace, admitted)
+	unclaimed := minus(whole.level(x.reference, now)/Micro, queued)
 	capacity := min(minus(uint64(int64(GraceWait)/x.pace.interval), inGrace), unclaimed)
 	x.reference, loan.InGrace = whole.Take(x.reference, now, min(capacity, minus(ask.Waiting, ask.Queued.Total()+admitted+inGrace)))
 	if queued == 0 || unclaimed > 0 {

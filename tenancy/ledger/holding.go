@@ -49,7 +49,8 @@ func HoldingOf(view View, id string, incarnation uint64, tenant tenancy.ID) (Hol
 	if !ok {
 		return Holding{}, false
 	}
-	cluster, book := view.Cluster(), view.Book(tenant)
+	cluster := view.Cluster()
+	book := view.Book(tenant)
 	if book == nil {
 		book = NewBook(account)
 	}
@@ -106,8 +107,10 @@ func (h *Holding) rates(cluster *Cluster, book *Book, node Node) {
 	if !h.Limited {
 		return
 	}
-	h.Floor, h.FloorSeq = cluster.minShareOf(book, &node, h.Whole), book.Floor.Seq
-	if h.EverShared = book.Floor.Seq != 0; len(book.Shares) == 0 {
+	h.Floor = cluster.minShareOf(book, &node, h.Whole)
+	h.FloorSeq = book.Floor.Seq
+	h.EverShared = book.Floor.Seq != 0
+	if len(book.Shares) == 0 {
 		h.Local = localSizeOf(h.Whole, h.Nodes)
 		return
 	}
@@ -116,6 +119,8 @@ func (h *Holding) rates(cluster *Cluster, book *Book, node Node) {
 		return
 	}
 	if live := cluster.usableShare(share); live != (Rate{}) {
-		h.Share, h.ShareSeq, h.Fill = live.min(h.Whole), share.Seq, share.Fill
+		h.Share = live.min(h.Whole)
+		h.ShareSeq = share.Seq
+		h.Fill = share.Fill
 	}
 }

@@ -165,7 +165,9 @@ func (p *Planner) poolOf(view View, id tenancy.ID, now int64) (*rateState, Rate)
 // node has used since its last call.
 func (x *rateState) lend(l *advance, ask TokenRequest, bucket Rate, most uint64, now int64) (answer Loan) {
 	spent := minus(ask.Spent, l.spent)
-	l.spent, l.ahead, l.until = max(l.spent, ask.Spent), max(l.ahead, ask.Spent), now+int64(LeaseWait)
+	l.spent = max(l.spent, ask.Spent)
+	l.ahead = max(l.ahead, ask.Spent)
+	l.until = now + int64(LeaseWait)
 	if l.ahead-l.spent > maxAdvance(bucket, 1) { // lent before the burst was lowered; this answer would renew their lease
 		l.ahead = l.spent + most
 	}
@@ -179,7 +181,9 @@ func (x *rateState) lend(l *advance, ask TokenRequest, bucket Rate, most uint64,
 		l.ahead += more
 		x.resize(now)
 	}
-	answer.Ahead, answer.Left, answer.NextNs = l.ahead, x.pace.level(x.pool, now)/Micro, x.pace.Wait(x.pool, now)
+	answer.Ahead = l.ahead
+	answer.Left = x.pace.level(x.pool, now) / Micro
+	answer.NextNs = x.pace.Wait(x.pool, now)
 	x.schedule(l.node, &answer, now)
 	return answer
 }
@@ -203,7 +207,8 @@ func (p *Planner) pool(cluster *Cluster, book *Book, account *tenancy.Account, s
 	bucket, _ := RateOf(account.EnforcedLimits())
 	free := cluster.Free(book, bucket)
 	suspended := p.suspendedMinShares(cluster, book, bucket, now)
-	part, withMinShare := p.localPart(cluster, bucket), cluster.Size()-cluster.joiningNodes()
+	part := p.localPart(cluster, bucket)
+	withMinShare := cluster.Size() - cluster.joiningNodes()
 	allLocal := Rate{part.PerSecond * withMinShare, part.Burst * withMinShare}
 	x := p.rates.getOrCreate(account.ID, free.minus(allLocal), shared, now)
 	// No node was using its minimum share, so that rate has refilled the pool too.
@@ -213,14 +218,17 @@ func (p *Planner) pool(cluster *Cluster, book *Book, account *tenancy.Account, s
 			x.pool, x.pace = pool, whole
 		}
 	}
-	local, shrank := p.localReserve(cluster, x, bucket, now), forever
+	local := p.localReserve(cluster, x, bucket, now)
+	shrank := forever
 	// Some nodes have used their minimum share since the last update.
 	if x.suspended.Rate != (Rate{}) && x.suspended.ends <= now && (x.suspended.Rate != suspended.Rate || suspended.since > x.updatedAt) {
-		x.suspended.Rate, shrank = Rate{}, x.suspended.ends
+		x.suspended.Rate = Rate{}
+		shrank = x.suspended.ends
 	}
 	// Some nodes may have used local tokens since the last update.
 	if x.updatedAt != 0 && (x.local.nextRecallEnd <= now || p.holders.changed >= x.updatedAt && allLocal != (Rate{}) || !local.within(x.local.Rate)) {
-		if shrank = min(shrank, x.local.nextRecallEnd); x.local.nextRecallEnd > now || p.holders.changed >= x.updatedAt {
+		shrank = min(shrank, x.local.nextRecallEnd)
+		if x.local.nextRecallEnd > now || p.holders.changed >= x.updatedAt {
 			shrank = x.updatedAt
 		}
 		x.local.Rate = allLocal
@@ -228,7 +236,11 @@ func (p *Planner) pool(cluster *Cluster, book *Book, account *tenancy.Account, s
 	if shrank != forever {
 		x.resize(max(x.updatedAt, shrank))
 	}
-	x.free, x.suspended, x.local, x.updatedAt, x.inherited = free.minus(p.pendingShares[account.ID]), suspended, local, now, 0
+	x.free = free.minus(p.pendingShares[account.ID])
+	x.suspended = suspended
+	x.local = local
+	x.updatedAt = now
+	x.inherited = 0
 	if now < p.consents.since+int64(LeaseWait) {
 		x.inherited = cluster.Size() * maxAdvance(bucket, cluster.Size())
 	}
@@ -248,15 +260,18 @@ type suspension struct {
 }
 
 func (p *Planner) suspendedMinShares(c *Cluster, book *Book, bucket Rate, now int64) suspension {
-	found, count := suspension{ends: forever}, uint64(0)
+	found := suspension{ends: forever}
+	count := uint64(0)
 	for _, n := range c.Nodes {
 		if consent := p.consents.of(n.ID); now < consent.until {
 			count++
-			found.since, found.ends = max(found.since, consent.since), min(found.ends, consent.until)
+			found.since = max(found.since, consent.since)
+			found.ends = min(found.ends, consent.until)
 		}
 	}
 	minShare := c.effectiveMinShare(book, bucket)
-	switch found.all = count == c.Size(); {
+	found.all = count == c.Size()
+	switch {
 	case found.all:
 		found.Rate = c.totalMinShares(bucket, minShare)
 	case c.joiningNodes() == 0:
@@ -276,7 +291,8 @@ func (x *rateState) size(now int64) Rate {
 // resize converts the token pool to its current rate and burst, keeping the tokens that fit.
 func (x *rateState) resize(now int64) {
 	if pace := PaceOf(x.size(now)); pace != x.pace {
-		x.pool, x.pace = x.pace.Switch(x.pool, now, pace, 0), pace
+		x.pool = x.pace.Switch(x.pool, now, pace, 0)
+		x.pace = pace
 	}
 }
 

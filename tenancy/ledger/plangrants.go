@@ -34,7 +34,8 @@ func (p *Planner) grants(view View, tick *Tick, entries []reportedEntry, now int
 			}
 			asked := len(g.grants)
 			p.grantStandby(&g, now)
-			tick.Grants, standby = append(tick.Grants, g.grants[:asked]...), append(standby, g.grants[asked:]...)
+			tick.Grants = append(tick.Grants, g.grants[:asked]...)
+			standby = append(standby, g.grants[asked:]...)
 		}
 		asks = asks[n:]
 	}
@@ -68,7 +69,8 @@ func (g *grantPlan) give(n Node, units Units) {
 	if g.account.Limits.WritesPerMonth.None() {
 		units.Writes = 0
 	}
-	if units = units.min(g.left); units == (Units{}) {
+	units = units.min(g.left)
+	if units == (Units{}) {
 		return
 	}
 	g.left = g.left.minus(units)
@@ -136,7 +138,8 @@ func (p *Planner) recallUnits(g *grantPlan, asking Node, lacks Units, now int64)
 			continue
 		}
 		if h := p.holders.getOrCreate(n.ID); len(h.units) < maxRateStates {
-			h.units, p.recallsUntil = append(h.units, g.account.ID.Number()), now+int64(TickInterval)
+			h.units = append(h.units, g.account.ID.Number())
+			p.recallsUntil = now + int64(TickInterval)
 		}
 	}
 }

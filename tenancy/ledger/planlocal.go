@@ -69,7 +69,8 @@ type recallState struct {
 // Call it before any other method.
 func (p *Planner) EnableStandby(now int64) {
 	if !p.holders.enabled {
-		p.holders.enabled, p.holders.changed = true, now
+		p.holders.enabled = true
+		p.holders.changed = now
 	}
 }
 
@@ -94,7 +95,9 @@ func (p *Planner) RenewLocal(cluster *Cluster, node string, r LocalRequest, now 
 	if h.incarnation != r.Incarnation || now >= h.until {
 		p.holders.changed = now
 	}
-	h.incarnation, h.until, h.standby = r.Incarnation, now+int64(LeaseWait), r.Standby
+	h.incarnation = r.Incarnation
+	h.until = now + int64(LeaseWait)
+	h.standby = r.Standby
 	return true
 }
 
@@ -131,7 +134,8 @@ type localReserve struct {
 }
 
 func (p *Planner) localReserve(c *Cluster, x *rateState, bucket Rate, now int64) localReserve {
-	reserve, part := localReserve{nextRecallEnd: forever}, p.localPart(c, bucket)
+	reserve := localReserve{nextRecallEnd: forever}
+	part := p.localPart(c, bucket)
 	if part == (Rate{}) {
 		return reserve
 	}
@@ -165,9 +169,13 @@ func (p *Planner) recallTokens(c *Cluster, x *rateState, tenant uint64, bucket R
 		if !p.mayUseLocal(n, now) || until-now > lasts-shortestRecall/2 || !drained && !(busy && now < until) {
 			continue
 		}
-		r, h := x.recall(n.Number), p.holders.getOrCreate(n.ID)
+		r := x.recall(n.Number)
+		h := p.holders.getOrCreate(n.ID)
 		if (r.asked == 0 || now-r.asked >= recallInterval) && len(h.tokens) < maxRateStates {
-			r.asked, r.pending, h.tokens, asked = now, true, append(h.tokens, TokenRecall{tenant, lasts}), true
+			r.asked = now
+			r.pending = true
+			h.tokens = append(h.tokens, TokenRecall{tenant, lasts})
+			asked = true
 		}
 		expected = expected || r.pending && now >= until && now-r.asked < recallAnswerWait && !h.failed
 	}
@@ -181,7 +189,8 @@ func (p *Planner) recallTokens(c *Cluster, x *rateState, tenant uint64, bucket R
 func (x *rateState) recall(node NodeNumber) *recallState {
 	i := slices.IndexFunc(x.recalls, func(r recallState) bool { return r.node == node })
 	if i < 0 {
-		i, x.recalls = len(x.recalls), append(x.recalls, recallState{node: node})
+		i = len(x.recalls)
+		x.recalls = append(x.recalls, recallState{node: node})
 	}
 	return &x.recalls[i]
 }
@@ -235,9 +244,12 @@ func (p *Planner) Recalls() (due []Recall) {
 		if !h.due() {
 			continue
 		}
-		tokens, units := min(len(h.tokens), MaxTenantsPerCall), min(len(h.units), MaxTenantsPerCall)
+		tokens := min(len(h.tokens), MaxTenantsPerCall)
+		units := min(len(h.units), MaxTenantsPerCall)
 		due = append(due, Recall{Node: h.node, Tokens: h.tokens[:tokens:tokens], Units: h.units[:units:units]})
-		h.inFlight, h.tokens, h.units = true, h.tokens[tokens:], h.units[units:]
+		h.inFlight = true
+		h.tokens = h.tokens[tokens:]
+		h.units = h.units[units:]
 	}
 	return due
 }
@@ -246,7 +258,8 @@ func (p *Planner) Recalls() (due []Recall) {
 // leader's pools. answer is nil if the node did not answer.
 func (p *Planner) RecordRecall(view View, call Recall, answer *RecallAnswer, sent, now int64) {
 	h := p.holders.getOrCreate(call.Node)
-	h.inFlight, h.failed = false, answer == nil || len(answer.Tokens) != len(call.Tokens)
+	h.inFlight = false
+	h.failed = answer == nil || len(answer.Tokens) != len(call.Tokens)
 	n, known := view.Cluster().NodeByID(call.Node)
 	if h.failed || !known {
 		return
@@ -256,11 +269,15 @@ func (p *Planner) RecordRecall(view View, call Recall, answer *RecallAnswer, sen
 		if x == nil {
 			continue
 		}
-		r, before := x.recall(n.Number), x.local.Burst
-		if r.pending = false; !returned.Suspended {
+		r := x.recall(n.Number)
+		before := x.local.Burst
+		r.pending = false
+		if !returned.Suspended {
 			continue
 		}
-		r.incarnation, r.sent, r.until = answer.Incarnation, sent, sent+call.Tokens[i].ForNs
+		r.incarnation = answer.Incarnation
+		r.sent = sent
+		r.until = sent + call.Tokens[i].ForNs
 		x.local = p.localReserve(view.Cluster(), x, bucket, now)
 		x.resize(now)
 		x.pool = x.pace.withLevel(x.pace.level(x.pool, now)+min(returned.Micro, minus(before, x.local.Burst)*Micro), now)

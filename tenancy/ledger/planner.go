@@ -89,7 +89,8 @@ func (p *Planner) Observe(cluster *Cluster, now int64) {
 	}
 	next := make([]observedLease, 0, len(cluster.Nodes))
 	for _, n := range cluster.Nodes {
-		w, held := observedLease{n.Number, n.RenewedSeq, n.ExpiredSeq, n.Departed, now}, true
+		w := observedLease{n.Number, n.RenewedSeq, n.ExpiredSeq, n.Departed, now}
+		held := true
 		if i := slices.IndexFunc(p.leases, func(o observedLease) bool { return o.node == n.Number }); i >= 0 {
 			old := p.leases[i]
 			if old.renewedSeq == w.renewedSeq && old.departed == w.departed {
@@ -106,13 +107,15 @@ func (p *Planner) Observe(cluster *Cluster, now int64) {
 		}
 	}
 	if len(next) != len(p.leases) {
-		p.rates.since, p.holders.changed = now, now
+		p.rates.since = now
+		p.holders.changed = now
 		p.holders.list = slices.DeleteFunc(p.holders.list, func(h *holder) bool {
 			_, member := cluster.NodeByID(h.node)
 			return !member
 		})
 	}
-	p.leases, p.observedSeq = next, cluster.Seq
+	p.leases = next
+	p.observedSeq = cluster.Seq
 }
 
 // Due returns when the next tick is due, or false if none is expected. Only one tick may be in flight: plan the next
@@ -174,7 +177,8 @@ func (p *Planner) Plan(view View, now int64) *Tick {
 	}
 	after := &overlay{View: view, change: change}
 	p.grants(after, tick, entries, now)
-	if p.shares(after, tick, entries, now); len(tick.Shares) > 0 {
+	p.shares(after, tick, entries, now)
+	if len(tick.Shares) > 0 {
 		p.lastShareSeq = after.Cluster().Seq
 	}
 	tick.sort()

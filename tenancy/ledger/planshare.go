@@ -96,7 +96,8 @@ func (w *rateTable) getOrCreate(id tenancy.ID, free Rate, shared bool, now int64
 func (w *rateTable) emptyPools(now int64) {
 	w.since = now
 	for x := range w.tenants.Values() {
-		x.pool, x.updatedAt = x.pace.Empty(now), now
+		x.pool = x.pace.Empty(now)
+		x.updatedAt = now
 	}
 }
 
@@ -304,7 +305,8 @@ func (d shareSplit) parts(shared Rate) (bursts, rates []uint64) {
 	for _, n := range asking {
 		whole = plus(whole, n.demand)
 	}
-	bursts, rates = make([]uint64, len(asking)), make([]uint64, len(asking))
+	bursts = make([]uint64, len(asking))
+	rates = make([]uint64, len(asking))
 	rest := shared.Burst
 	for i, n := range asking {
 		bursts[i] = mulDiv(shared.Burst, n.demand, whole)

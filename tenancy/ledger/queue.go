@@ -163,7 +163,8 @@ func (q *tokenQueue) report(node string, queued Turns, now int64) *queuedNode {
 	if i < 0 && queued.Total() == 0 {
 		return &queuedNode{}
 	} else if i < 0 {
-		i, q.nodes = len(q.nodes), append(q.nodes, &queuedNode{id: node})
+		i = len(q.nodes)
+		q.nodes = append(q.nodes, &queuedNode{id: node})
 	}
 	if queued.Total() > 0 {
 		q.nodes[i].askedAt = now
@@ -176,31 +177,39 @@ func (q *tokenQueue) report(node string, queued Turns, now int64) *queuedNode {
 func (q *tokenQueue) resize(n *queuedNode, queued Turns) {
 	for turn := range turnKinds {
 		n.ready[turn] = min(n.ready[turn], queued[turn])
-		line, had, has := q.lines[turn], n.waiting[turn], queued[turn]-n.ready[turn]
+		line := q.lines[turn]
+		had := n.waiting[turn]
+		has := queued[turn] - n.ready[turn]
 		if has > had {
 			q.lastRun++
 			line = append(line, queuedRun{n, has - had, q.lastRun, n.askedAt})
 		}
 		for i, gone := len(line)-1, minus(had, has); gone > 0; i-- {
 			if run := &line[i]; run.node == n {
-				if run.count, gone = minus(run.count, gone), minus(gone, run.count); run.count == 0 {
+				run.count, gone = minus(run.count, gone), minus(gone, run.count)
+				if run.count == 0 {
 					line = slices.Delete(line, i, i+1)
 				}
 			}
 		}
-		q.lines[turn], q.waiting[turn], n.waiting[turn] = line, q.waiting[turn]-had+has, has
+		q.lines[turn] = line
+		q.waiting[turn] = q.waiting[turn] - had + has
+		n.waiting[turn] = has
 	}
 }
 
 // assign gives free tokens to the statements that are next, and returns how many are left.
 func (q *tokenQueue) assign(free uint64, pool Pace) uint64 {
 	for ; free > 0 && q.waiting.Total() > 0; free-- {
-		if q.sinceSpare++; q.short && q.sinceSpare >= spareEvery && q.spare < uint64(pool.tolerance/pool.interval)/spareEvery {
-			q.spare, q.sinceSpare = q.spare+1, 0
+		q.sinceSpare++
+		if q.short && q.sinceSpare >= spareEvery && q.spare < uint64(pool.tolerance/pool.interval)/spareEvery {
+			q.spare++
+			q.sinceSpare = 0
 			continue
 		}
 		turn := q.next(pool.interval)
-		if q.sinceOther++; turn != TurnAfterWrite {
+		q.sinceOther++
+		if turn != TurnAfterWrite {
 			q.sinceOther = 0
 		}
 		at := q.nextRun(turn)
@@ -210,7 +219,8 @@ func (q *tokenQueue) assign(free uint64, pool Pace) uint64 {
 		q.waiting[turn]--
 		run.node.waiting[turn]--
 		run.node.ready[turn]++
-		if run.count--; run.count == 0 {
+		run.count--
+		if run.count == 0 {
 			copy(q.lines[turn][1:], q.lines[turn][:at])
 			q.lines[turn] = q.lines[turn][1:]
 		}
@@ -264,12 +274,15 @@ func (x *rateState) schedule(node string, loan *Loan, now int64) {
 	loan.TurnNs = queueSilence
 	next := x.pace.interval - int64(x.pace.level(x.pool, now)%Micro*uint64(x.pace.interval)/Micro)
 	for turn, line := range q.lines {
-		due, before, front := next, int64(0), len(q.front(TurnKind(turn)))
+		due := next
+		before := int64(0)
+		front := len(q.front(TurnKind(turn)))
 		for i := 0; i < len(line) && due < loan.TurnNs && x.pace.interval > 0 && !q.waiting.holdsBack(TurnKind(turn), x.pace.interval); i++ {
 			if line[i].node.id == node {
 				loan.TurnNs = due
 			}
-			if before += int64(line[i].count); i+1 >= front {
+			before += int64(line[i].count)
+			if i+1 >= front {
 				due = next + before*x.pace.interval
 			}
 		}

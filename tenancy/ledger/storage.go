@@ -24,7 +24,8 @@ func (s Storage) withSample(bytes uint64, atMs int64) Storage {
 		return Storage{PeakBytes: bytes, LastBytes: bytes, LastMs: atMs, SinceMs: atMs}
 	}
 	s = s.extendedTo(atMs)
-	s.PeakBytes, s.LastBytes = max(s.PeakBytes, bytes), bytes
+	s.PeakBytes = max(s.PeakBytes, bytes)
+	s.LastBytes = bytes
 	return s
 }
 

@@ -41,7 +41,8 @@ func (w *demandWindow) demand(arrived uint64, now int64) uint64 {
 	}
 	if span := uint64(now) - w.since; span >= uint64(TickInterval) {
 		w.rate = mulDiv(arrived-w.base, uint64(TickInterval), span)
-		w.since, w.base = uint64(now), arrived
+		w.since = uint64(now)
+		w.base = arrived
 	}
 	return max(w.rate, arrived-w.base)
 }
@@ -72,9 +73,15 @@ func NewTracker(tenant tenancy.ID, period Period, incarnation uint64) *Tracker {
 // the rate state, so the hot path keeps its token bucket and arrival counters.
 func (s *Tracker) Rollover(period Period, balance Balance) *Tracker {
 	next := *s
-	next.Period, next.granted, next.returned, next.sent, next.unitAsks = period, Units{}, Units{}, Entry{}, Units{}
+	next.Period = period
+	next.granted = Units{}
+	next.returned = Units{}
+	next.sent = Entry{}
+	next.unitAsks = Units{}
 	s.Close(balance)
-	s.releasedSeq, s.shareSeq, s.reduced = 0, 0, false
+	s.releasedSeq = 0
+	s.shareSeq = 0
+	s.reduced = false
 	return &next
 }
 
@@ -95,7 +102,9 @@ func (s *Tracker) NewlyGranted(h Holding) Units {
 func (s *Tracker) Allowance(h Holding, clock *Clock, now int64) (next Allowance, fill uint64, changed bool) {
 	if !h.Limited {
 		changed = !s.initialized || !s.unlimited
-		s.initialized, s.unlimited, s.shareSeq = true, true, 0
+		s.initialized = true
+		s.unlimited = true
+		s.shareSeq = 0
 		return unlimited(), 0, changed
 	}
 	share, seq := h.Share, h.ShareSeq
@@ -113,7 +122,12 @@ func (s *Tracker) Allowance(h Holding, clock *Clock, now int64) (next Allowance,
 	if seq > s.filledSeq {
 		fill, s.filledSeq = h.Fill, seq
 	}
-	s.initialized, s.unlimited, s.minShare, s.share, s.ends, s.shareSeq = true, false, h.Floor, share, ends, seq
+	s.initialized = true
+	s.unlimited = false
+	s.minShare = h.Floor
+	s.share = share
+	s.ends = ends
+	s.shareSeq = seq
 	return AllowanceOf(h.Floor, share, ends), fill, true
 }
 
@@ -152,7 +166,8 @@ func (s *Tracker) ReturnUnits(balance Balance) { s.returned = s.returned.plus(ba
 // balance, and no request may be counted in this period afterwards.
 func (s *Tracker) Close(balance Balance) {
 	s.ReturnUnits(balance)
-	s.closed, s.window = true, demandWindow{}
+	s.closed = true
+	s.window = demandWindow{}
 }
 
 // Urgency says how soon a tenant's usage must be reported to the leader.
@@ -188,11 +203,15 @@ func (s *Tracker) Urgency(u Counters, h Holding, known Lease) Urgency {
 // Report returns the tenant's entry for a usage report, and records it as sent.
 func (s *Tracker) Report(u Counters, h Holding, now int64) Entry {
 	e := s.entry(u, h)
-	if e.Demand = s.window.demand(u.Arrived, now); e.Starved {
+	e.Demand = s.window.demand(u.Arrived, now)
+	if e.Starved {
 		e.Demand = max(1, e.Demand)
 	}
 	s.reduced = false
-	s.sent, s.arrived, s.starved, s.unitAsks = e, u.Arrived, u.Starved, u.Dry
+	s.sent = e
+	s.arrived = u.Arrived
+	s.starved = u.Starved
+	s.unitAsks = u.Dry
 	return e
 }
 

@@ -91,7 +91,9 @@ func (f *facts) anyHasBackups() bool {
 func (b Backups) at(now time.Time) backupFacts {
 	f := backupFacts{Target: b.Target, Error: b.Error, PruneError: b.PruneError, Known: !b.Last.IsZero(), Overdue: max(0, now.Sub(b.Due))}
 	if f.Known {
-		f.Age, f.RestorableAge, f.RestorableMs = max(0, now.Sub(b.Last)), max(0, now.Sub(b.Restorable)), b.Restorable.UnixMilli()
+		f.Age = max(0, now.Sub(b.Last))
+		f.RestorableAge = max(0, now.Sub(b.Restorable))
+		f.RestorableMs = b.Restorable.UnixMilli()
 	}
 	if b.Archive {
 		f.ArchiveLag = f.RestorableAge
@@ -111,8 +113,10 @@ func (m *Monitor) Backups() *types.Backups {
 	f := b.at(time.Now())
 	row := &types.Backups{Target: b.Target, Archive: b.Archive, NextBackupAt: formatTime(b.Due), Error: b.Error}
 	if f.Known {
-		row.LastBackupAt, row.LastBackupAgeSeconds = new(formatTime(b.Last)), new(int64(f.Age.Seconds()))
-		row.RestorableUntil, row.RestorableAgeSeconds = new(formatTime(b.Restorable)), new(int64(f.RestorableAge.Seconds()))
+		row.LastBackupAt = new(formatTime(b.Last))
+		row.LastBackupAgeSeconds = new(int64(f.Age.Seconds()))
+		row.RestorableUntil = new(formatTime(b.Restorable))
+		row.RestorableAgeSeconds = new(int64(f.RestorableAge.Seconds()))
 	}
 	return row
 }
@@ -149,11 +153,14 @@ func checkBackups(e examination) Finding {
 func (g gauges) backups(b backupFacts) {
 	age, restorable := -1.0, 0.0
 	if b.Known {
-		age, restorable = b.Age.Seconds(), float64(b.RestorableMs)/1000
+		age = b.Age.Seconds()
+		restorable = float64(b.RestorableMs) / 1000
 	}
-	overdue, lag := b.Overdue.Seconds(), b.ArchiveLag.Seconds()
+	overdue := b.Overdue.Seconds()
+	lag := b.ArchiveLag.Seconds()
 	if b.Missing { // alerts take the minimum of all nodes, which a 0 would silence
-		overdue, lag = math.NaN(), math.NaN()
+		overdue = math.NaN()
+		lag = math.NaN()
 	}
 	g.add("nexus_backup_age_seconds", "Age of the last good backup in backup.target; -1 if none is known.", age)
 	g.add("nexus_backup_restorable_timestamp_seconds", "The newest moment that can be restored from backup.target; 0 if none is known.", restorable)

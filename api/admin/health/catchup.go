@@ -15,7 +15,8 @@ func catchingUp(m survey.Member) (fault, remedy string) {
 	}
 	switch b := m.Progress.Backlog; {
 	case m.Progress.BytesPerSecond > 0: // a new node knows no members before that, and answers none
-		if fault = "receives a snapshot " + pace(*m.Progress); b.SnapshotBytes > 0 {
+		fault = "receives a snapshot " + pace(*m.Progress)
+		if b.SnapshotBytes > 0 {
 			fault += fmt.Sprintf(" (%s of %s sent), and then %s", Size(uint64(b.SentBytes)), Size(uint64(b.SnapshotBytes)), backlogText(b))
 		}
 	case b.Replaying && m.State == survey.StateAlive:

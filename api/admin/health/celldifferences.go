@@ -12,7 +12,9 @@ const rename = "nexus tenant set id:ID --name NAME"
 
 // differences returns how a cell differs from the directory and from the home, which is the first cell.
 func differences(o *cells.Overview, cell *cells.Status) (found []Finding) {
-	r, home, grave := cell.Report, o.Cells[0].Report, Warning
+	r := cell.Report
+	home := o.Cells[0].Report
+	grave := Warning
 	if r == nil {
 		return nil
 	}

@@ -218,12 +218,15 @@ func checkVersions(f *facts) Finding {
 	var builds, told []string
 	possible := uint32(math.MaxUint32)
 	for _, m := range f.Members {
-		if possible = min(possible, m.Level); m.State == survey.StateAlive {
+		possible = min(possible, m.Level)
+		if m.State == survey.StateAlive {
 			build := fmt.Sprintf("%s for feature level %d", Build(m.Version, m.Revision), m.Level)
-			builds, told = append(builds, build), append(told, m.Title()+" runs "+build)
+			builds = append(builds, build)
+			told = append(told, m.Title()+" runs "+build)
 		}
 	}
-	switch builds = slices.Compact(builds); {
+	builds = slices.Compact(builds)
+	switch {
 	case len(builds) == 0:
 		return Warning.Because("there are no members yet").Next("start the other nodes")
 	case len(builds) > 1:
@@ -263,7 +266,8 @@ func checkDigests(f *facts) Finding {
 
 func checkLimits(e examination) Finding {
 	const moreFiles = "restart it with LimitNOFILE=65536 in its unit, or after ulimit -n 65536"
-	files, memory := fmt.Sprintf("%d of %d files open", e.OpenFiles, e.MaxFiles), "memory.budget "+Size(e.BudgetBytes)
+	files := fmt.Sprintf("%d of %d files open", e.OpenFiles, e.MaxFiles)
+	memory := "memory.budget " + Size(e.BudgetBytes)
 	if e.MemoryBytes > 0 {
 		memory += " of " + Size(e.MemoryBytes)
 	}

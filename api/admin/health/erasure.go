@@ -65,7 +65,8 @@ func (m *Monitor) askErasers(ctx context.Context, call eraseCall) types.Erasure 
 	answers, missing := members.Everyone(ctx, m.config.Node, methodErase, request, func(ctx context.Context) (erased, error) { return m.erase(ctx, call) })
 	all := types.Erasure{Done: len(missing) == 0 && len(answers) > 0, Index: call.Applied, Nodes: []types.NodeErasure{}, Missing: append([]string{}, missing...)}
 	for _, answer := range answers {
-		all.Nodes, all.Done = append(all.Nodes, answer.status), all.Done && answer.status.ErasedThrough >= all.Index
+		all.Nodes = append(all.Nodes, answer.status)
+		all.Done = all.Done && answer.status.ErasedThrough >= all.Index
 	}
 	return all
 }
@@ -93,8 +94,10 @@ func (m *Monitor) erase(ctx context.Context, call eraseCall) (erased, error) {
 	if call.Begin {
 		(*eraser).Request(call.Applied)
 	}
-	self, status := m.config.Node.Self(), (*eraser).Status()
-	status.ID, status.Name = self.ID, self.Name
+	self := m.config.Node.Self()
+	status := (*eraser).Status()
+	status.ID = self.ID
+	status.Name = self.Name
 	return erased{self.ID, status}, nil
 }
 

@@ -77,7 +77,8 @@ type sample struct {
 }
 
 func (s *sample) add(tenant fmt.Stringer, database any) {
-	if s.Count++; s.Count == 1 {
+	s.Count++
+	if s.Count == 1 {
 		s.First = fmt.Sprintf("database %v of tenant %s", database, tenant)
 	}
 }
@@ -107,7 +108,8 @@ func (m *Monitor) serveExamination(ctx context.Context, _ string, _ []byte) ([]b
 func (m *Monitor) examine(ctx context.Context) examined {
 	c := m.config
 	e := examination{Stale: c.Gate.Stale(), AuditFails: c.Audit != nil && c.Audit.Check() != nil, Backups: m.backupFacts(), Erasure: m.erasureStatus()}
-	if e.AccessChecked = true; c.Tokens != nil {
+	e.AccessChecked = true
+	if c.Tokens != nil {
 		e.Issuer = c.Tokens.IssuerStatus()
 	}
 	if c.Host != nil {
@@ -141,7 +143,8 @@ func (m *Monitor) examineData(ctx context.Context, e *examination) {
 	ctx, cancel := context.WithTimeout(ctx, recountPatience)
 	defer cancel()
 	done, err := m.config.Digests.Recount(ctx)
-	if e.Recounting = !done; err != nil {
+	e.Recounting = !done
+	if err != nil {
 		e.RecountError = err.Error()
 	}
 	e.StoreBytes = m.config.Machine.DiskUsage()

@@ -18,7 +18,8 @@ func (m *Monitor) Collect(out chan<- prometheus.Metric) {
 	for _, histogram := range node.Latencies() {
 		out <- histogram
 	}
-	status, g := node.Surveyed(), gauges{out: out}
+	status := node.Surveyed()
+	g := gauges{out: out}
 	logBytes, _ := node.Compactor().SinceSnapshot()
 	g.add("nexus_raft_log_since_snapshot_bytes", "Size of the log after this node's last snapshot.", float64(logBytes))
 	retainedBytes, slowing := node.Compactor().Retained()

@@ -93,10 +93,12 @@ func (m *Monitor) Watch(ctx context.Context) {
 			return
 		}
 		if now.Condition != seen {
-			seen, due = now.Condition, time.Now().Add(settleAfter)
+			seen = now.Condition
+			due = time.Now().Add(settleAfter)
 		}
 		if seen == Healthy && logged != Healthy || seen != Healthy && time.Now().After(due) {
-			logged, due = seen, time.Now().Add(remindEvery)
+			logged = seen
+			due = time.Now().Add(remindEvery)
 			m.config.Logger.Log(ctx, conditionLines[seen].level, conditionLines[seen].message, "status", now.String())
 		}
 	})

@@ -46,7 +46,8 @@ func Summarize(status survey.Status) Summary {
 	for _, m := range status.Members {
 		if fault, remedy := trouble(m, status.Quorum); m.Voter && fault != "" {
 			steps = append(steps, fmt.Sprintf("%s %s: %s", m.Title(), fault, remedy))
-			short, gone = short || m.Disk.Short(), gone || m.State != survey.StateAlive
+			short = short || m.Disk.Short()
+			gone = gone || m.State != survey.StateAlive
 		}
 	}
 	s := Summary{Degraded, count + ", tolerates " + plural(status.FailuresTolerated, "failure"), strings.Join(steps, "; ")}
@@ -73,7 +74,8 @@ func Summarize(status survey.Status) Summary {
 
 // trouble returns what is wrong with a member, to follow its name, and what helps; "" if nothing is.
 func trouble(m survey.Member, quorum bool) (fault, remedy string) {
-	if fault, remedy = catchingUp(m); fault != "" {
+	fault, remedy = catchingUp(m)
+	if fault != "" {
 		return fault, remedy
 	}
 	network := "check the network to and from " + m.Peer

@@ -44,7 +44,8 @@ func (t timeFacts) aheadMs() int64 {
 func checkTime(f *facts) Finding {
 	t := f.time
 	ahead := t.aheadMs()
-	by, now := span(max(ahead, -ahead)), time.UnixMilli(t.clocks.NowMs).UTC().Format(time.RFC3339)
+	by := span(max(ahead, -ahead))
+	now := time.UnixMilli(t.clocks.NowMs).UTC().Format(time.RFC3339)
 	switch {
 	case ahead > timeToleranceMs && !t.Trusted:
 		return Failure.Because("log time is %s ahead of the clocks (%s)", by, now).Next("nexus upgrade finalize, then " + remedyTime)

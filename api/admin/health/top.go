@@ -74,7 +74,8 @@ func (v *Top) Page(ctx context.Context, p tenancy.Principal, request types.TopRe
 		return types.Top{}, v.gate.Explain(err)
 	}
 	window := running.RecentWindow(at.end)
-	matches, total := matcher(request.Search), 0
+	matches := matcher(request.Search)
+	total := 0
 	wanted := func(account *tenancy.Account) bool {
 		if !matches(account) {
 			return false

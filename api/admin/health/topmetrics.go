@@ -50,12 +50,15 @@ func (v *Top) Busiest(count int) prometheus.Collector {
 }
 
 func (v *Top) busiest(count int, now time.Time) map[tenancy.ID]figures {
-	registry, entries := v.machine.Registry(), v.recent.Window(now)
+	registry := v.machine.Registry()
+	entries := v.recent.Window(now)
 	active := func(yield func(*figures) bool) {
 		f := figures{window: running.RecentWindow(now)}
 		for _, e := range entries {
 			account, found := registry.Account(tenancy.IDFromNumber(e.Tenant))
-			if f.account, f.recent = account, e.Counts; found && account.Status != tenancy.StatusDeleted && !yield(&f) {
+			f.account = account
+			f.recent = e.Counts
+			if found && account.Status != tenancy.StatusDeleted && !yield(&f) {
 				return
 			}
 		}

@@ -181,7 +181,8 @@ func (o order) page(tenants iter.Seq[*figures], after position, limit int) (page
 		if at.compare(after) <= 0 || more && at.compare(page[limit-1].position) > 0 {
 			continue
 		}
-		if page = append(page, ranked{at, *f}); len(page) >= 2*limit {
+		page = append(page, ranked{at, *f})
+		if len(page) >= 2*limit {
 			trim()
 		}
 	}

@@ -75,7 +75,9 @@ func (a *Admin) createKey(ctx context.Context, _ tenancy.Principal, spec Spec) (
 		if err != nil {
 			return Issued{}, 0, err
 		}
-		record.Role, record.Kind, record.Tenant = tenancy.RoleTenant, tenancy.KeyLive, account.ID
+		record.Role = tenancy.RoleTenant
+		record.Kind = tenancy.KeyLive
+		record.Tenant = account.ID
 		if spec.Test {
 			record.Kind = tenancy.KeyTest
 		}
@@ -123,7 +125,9 @@ func (a *Admin) rotateKey(ctx context.Context, _ tenancy.Principal, rotation Rot
 		return Issued{}, 0, apierror.New(apierror.Conflict, "Key %s is revoked or expired: create a new key instead", rotation.ID)
 	}
 	record := *old
-	record.RevokedAtMs, record.GraceUntilMs, record.AuthVersion = 0, 0, 1
+	record.RevokedAtMs = 0
+	record.GraceUntilMs = 0
+	record.AuthVersion = 1
 	ending := &command.Rotation{KeyID: rotation.ID, GraceMs: rotation.GraceMs}
 	if old.Narrowing.HubID != "" {
 		return a.rotateHubKey(ctx, record, ending)

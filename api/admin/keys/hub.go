@@ -112,8 +112,10 @@ func (a *Admin) storeHubKey(ctx context.Context, record tenancy.KeyRecord, atHub
 	if record.ExpiresAtMs != 0 && (atHub.ExpiresAtMs == 0 || atHub.ExpiresAtMs > record.ExpiresAtMs+time.Second.Milliseconds()) {
 		return Issued{}, 0, apierror.New(apierror.Conflict, "HiveHub generated a key that ends later than requested, so it was not stored")
 	}
-	record.ID, record.SecretSHA256 = parsed.ID, parsed.SecretHash
-	record.AllowedFunctions, record.ExpiresAtMs = atHub.Functions(), atHub.ExpiresAtMs
+	record.ID = parsed.ID
+	record.SecretSHA256 = parsed.SecretHash
+	record.AllowedFunctions = atHub.Functions()
+	record.ExpiresAtMs = atHub.ExpiresAtMs
 	record.Narrowing.HubID = atHub.ID
 	return a.storeKey(ctx, record, text, rotation)
 }

@@ -15,13 +15,15 @@ func (a *Admin) guardOf(tenant tenancy.ID, set *fsm.DatabaseSet, digest graph.Di
 	if set.Only == "" {
 		return nil, apierror.New(apierror.BadRequest, "Restore %d replaces all databases, and if_digest is for a restore of one", set.ID)
 	}
-	guard, has := &command.SwapGuard{}, graph.Digest{}
+	guard := &command.SwapGuard{}
+	has := graph.Digest{}
 	if live, exists := a.config.Machine.Registry().Database(tenant, set.Only); exists {
 		meta, err := a.config.Machine.Meta(tenant, live.Number)
 		if err != nil {
 			return nil, err
 		}
-		guard.Replaces, has = []command.DatabaseVersion{{Number: live.Number, Stamp: meta.Stamp}}, meta.Digest
+		guard.Replaces = []command.DatabaseVersion{{Number: live.Number, Stamp: meta.Stamp}}
+		has = meta.Digest
 	}
 	if has != digest {
 		return nil, fsm.ErrTargetWritten

@@ -135,7 +135,9 @@ func explainRestoreMemory(err error) error {
 	refused := apierror.New(apierror.StorageQuotaExceeded,
 		"The restored data does not fit into the leader's memory.budget of %d bytes beside the tenant's live databases", big.BudgetBytes)
 	refused.Hint = "nothing was replaced: raise memory.budget on the nodes, or restore one database at a time with --database"
-	refused.Quota, refused.Limit, refused.Used = string(tenancy.QuotaResidentBytes), big.BudgetBytes, big.SizeBytes
+	refused.Quota = string(tenancy.QuotaResidentBytes)
+	refused.Limit = big.BudgetBytes
+	refused.Used = big.SizeBytes
 	return refused
 }
 

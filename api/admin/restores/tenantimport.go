@@ -158,9 +158,11 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 	account, plans := &admission.Account, a.config.Catalog.Table()
 	if !r.SameTenant {
 		if account.UserID != "" {
-			account.Explicit, account.Operator = overridesOfCopy(plans, account), tenancy.OperatorChoice{}
+			account.Explicit = overridesOfCopy(plans, account)
+			account.Operator = tenancy.OperatorChoice{}
 		}
-		account.Name, account.UserID = account.Name+"-restored", ""
+		account.Name += "-restored"
+		account.UserID = ""
 		account.Identity, account.CreatedAtMs = tenancy.NewIdentity(rand.Text()), a.config.Node.NowMs()
 	} else if account.UserID == "" {
 		account.Identity = tenancy.IdentityOf(file)
@@ -351,7 +353,9 @@ func (a *Admin) admitOpen(ctx context.Context, r *TenantImport, open fsm.OpenImp
 	if ok.grant.Tenant != open.Tenant {
 		return apierror.New(apierror.AlreadyExists, "The file's tenant is not tenant %s: run the import again", open.Tenant)
 	}
-	ok.Account.ID, ok.Issued, ok.Version = open.Tenant, ok.grant.Issued, r.Version
+	ok.Account.ID = open.Tenant
+	ok.Issued = ok.grant.Issued
+	ok.Version = r.Version
 	if err := a.config.Importer.Admit(ctx, &command.AdmitTenant{Admission: *ok.Admission, Set: open.Set.ID, Verified: verified}); err != nil {
 		return err
 	}

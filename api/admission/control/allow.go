@@ -27,7 +27,8 @@ func ParseAllowed(items []string) (Allowed, error) {
 	names := map[string][]string{}
 	for _, item := range items {
 		keyID, list, named := strings.Cut(item, "=")
-		if keyID = strings.TrimSpace(keyID); !named {
+		keyID = strings.TrimSpace(keyID)
+		if !named {
 			keyID, list = "", item
 		} else if err := hivehub.CheckAccessKeyID(keyID); err != nil {
 			return Allowed{}, fmt.Errorf("%q: %w", item, err)

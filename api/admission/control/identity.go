@@ -77,7 +77,8 @@ func (p *Plane) Principal(registry *fsm.Registry, keyID string, version uint64) 
 		record.ExpiresAtMs = key.ExpiresAtMs
 		record.Narrowing.HubID = accessKeyID
 	}
-	record.ID, record.AuthVersion = keyID, version
+	record.ID = keyID
+	record.AuthVersion = version
 	principal, err := tenancy.PrincipalOf(&record, account, time.Now().UnixMilli())
 	return principal.Within(p.KeyLimit(accessKeyID)), err
 }

@@ -64,7 +64,8 @@ func (p *Plane) confirmPublished(ctx context.Context, userID string, keys []tena
 			case !atHub.Active:
 				key = key.Revoked(time.Now().UnixMilli())
 			default:
-				key.AllowedFunctions, key.ExpiresAtMs = atHub.Functions(), atHub.ExpiresAtMs
+				key.AllowedFunctions = atHub.Functions()
+				key.ExpiresAtMs = atHub.ExpiresAtMs
 			}
 		}
 		kept = append(kept, key)

@@ -149,7 +149,8 @@ func (p *Plane) Status(ctx context.Context) Status {
 	defer cancel()
 	var answer leaderStatus
 	if p.ask(ctx, methodStatus, nil, &answer) == nil { // without an answer it stays empty
-		s.Breaker, s.Problem = hivehub.BreakerState(answer.breaker), answer.more.Problem
+		s.Breaker = hivehub.BreakerState(answer.breaker)
+		s.Problem = answer.more.Problem
 	}
 	return s
 }

@@ -116,7 +116,8 @@ func New(c Config) (*Plane, error) {
 		c.Retention = DefaultRetention
 	}
 	p := &Plane{config: c, hub: c.Machine.Hub(), logger: c.Logger, questions: hivehub.NewQuestions(hivehub.NodeQuestions)}
-	p.due, p.waiting = newDueList(), make(chan struct{}, maxWaiting)
+	p.due = newDueList()
+	p.waiting = make(chan struct{}, maxWaiting)
 	var err error
 	p.reconciler, err = hivehub.NewReconciler(hivehub.ReconcilerConfig{Client: c.Client, Machine: p.hub, Proposer: p, Placer: c.Placer, Logger: c.Logger})
 	if err != nil {

@@ -35,7 +35,8 @@ type Published struct {
 
 // WithDefaults returns the effective settings.
 func (s Published) WithDefaults() Published {
-	s.Rate, s.Plan = cmp.Or(s.Rate, hivehub.DefaultCallRate), cmp.Or(s.Plan, hivehub.FallbackPlan)
+	s.Rate = cmp.Or(s.Rate, hivehub.DefaultCallRate)
+	s.Plan = cmp.Or(s.Plan, hivehub.FallbackPlan)
 	return s
 }
 
@@ -71,7 +72,8 @@ func (p *Plane) Polls() bool {
 
 // EffectiveSettings returns the values of the settings whose defaults depend on the replicated state, by key.
 func (p *Plane) EffectiveSettings() map[string]string {
-	contract, schedule := hivehub.ContractExtended, p.reconciler.Schedule()
+	contract := hivehub.ContractExtended
+	schedule := p.reconciler.Schedule()
 	if p.Polls() {
 		contract, schedule = hivehub.ContractPublished, p.poller.Schedule
 	}

@@ -81,7 +81,8 @@ func (f *flights) join(id, owner string, lookUp func(context.Context) error) *ou
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		delete(f.running, id)
-		if f.owners[owner]--; f.owners[owner] == 0 {
+		f.owners[owner]--
+		if f.owners[owner] == 0 {
 			delete(f.owners, owner)
 		}
 		o.settle(err)

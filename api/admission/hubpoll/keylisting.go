@@ -34,7 +34,8 @@ func (t *term) followKeys(ctx context.Context) {
 			fault := t.keyFault(ctx, t.followListing(ctx))
 			t.setFaults(func(f *Faults) { f.Keys = fault })
 			signal(t.revoked) // the listing may show that the hub has missed a revocation
-			halvings, faults = max(0, soonest-faults), faults+1
+			halvings = max(0, soonest-faults)
+			faults++
 			if fault == "" {
 				halvings, faults = 0, 0
 			}
@@ -112,7 +113,8 @@ func (t *term) listKeys(ctx context.Context, c class) (map[string]hivehub.Access
 
 // followKey adds the changes that make the cluster's records of a key agree with the hub's.
 func (t *term) followKey(key *knownKey, atHub *hivehub.AccessKey, asked time.Time, changes *answers) {
-	functions, ended := atHub.Functions(), key.endedHere(asked)
+	functions := atHub.Functions()
+	ended := key.endedHere(asked)
 	works := atHub.Works(asked) && !ended
 	for _, known := range key.copies {
 		// An unchanged copy is confirmed as rarely as an idle user, since a listing would otherwise rewrite all keys.

@@ -97,7 +97,8 @@ func (t *term) keyRouteAnswers(ctx context.Context, hubIDs iter.Seq[string]) boo
 	asked := 0
 	for hubID := range hubIDs {
 		_, err := t.Client.AccessKey(ctx, hubID)
-		if asked++; err == nil || asked == maxWitnesses {
+		asked++
+		if err == nil || asked == maxWitnesses {
 			return err == nil
 		}
 	}

@@ -59,7 +59,8 @@ func (t *term) report(ctx context.Context, user *dueUser, stopped *atomic.Bool) 
 func (t *term) settle(ctx context.Context, user *dueUser, shown hivehub.Size, stopped *atomic.Bool) bool {
 	figures, _ := t.hub.Figures(user.id)
 	last := figures.Last
-	switch user.rounds++; {
+	user.rounds++
+	switch {
 	case !figures.Awaiting():
 	case !last.Received && last.MissingFrom(shown):
 		t.recordReport(ctx, user.id, hivehub.Reported{})

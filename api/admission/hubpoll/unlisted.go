@@ -45,7 +45,8 @@ type ownAnswer struct {
 
 // followUnlisted asks for the keys that a listing lacks, for one poll at most.
 func (t *term) followUnlisted(ctx context.Context, missing []string, listed map[string]hivehub.AccessKey) error {
-	before, began := t.unlisted, time.Now()
+	before := t.unlisted
+	began := time.Now()
 	t.unlisted = map[string]ownAnswer{}
 	if len(missing) == 0 {
 		return nil
@@ -83,7 +84,8 @@ func (t *term) followUnlisted(ctx context.Context, missing []string, listed map[
 	if err := t.withholdKeys(ctx, withheld); err != nil {
 		return err
 	}
-	order, end := slices.Concat(rest, keys[working]), began.Add(t.RefreshAfter())
+	order := slices.Concat(rest, keys[working])
+	end := began.Add(t.RefreshAfter())
 	if len(withheld) > 0 { // a key that still works comes first
 		order = slices.Concat(keys[working], rest)
 	}
@@ -108,7 +110,8 @@ func (t *term) askForKeys(ctx context.Context, deadline time.Time, hubIDs []stri
 	asking, cancel := context.WithDeadline(t.pacer.paced(ctx, keyListing), deadline)
 	defer cancel()
 	known := t.knownKeys()
-	states, asked := make([]keyState, len(hubIDs)), make([]time.Time, len(hubIDs))
+	states := make([]keyState, len(hubIDs))
+	asked := make([]time.Time, len(hubIDs))
 	err := forEach(asking, maxWorkers, len(hubIDs), func(i int) (err error) {
 		if key := known[hubIDs[i]]; key != nil {
 			asked[i] = time.Now()
@@ -122,7 +125,8 @@ func (t *term) askForKeys(ctx context.Context, deadline time.Time, hubIDs []stri
 		case states[i] != unanswered:
 			answer = ownAnswer{states[i], asked[i], asked[i]}
 		case !asked[i].IsZero():
-			answer.state, answer.asked = unanswered, asked[i]
+			answer.state = unanswered
+			answer.asked = asked[i]
 		}
 		t.unlisted[hubID] = answer
 	}

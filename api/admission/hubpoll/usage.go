@@ -109,7 +109,8 @@ func (t *term) reportRound(ctx context.Context, last map[string]*dueUser) map[st
 
 // dueUsers returns the users with new usage, those who are ahead of the hub, and those with an awaited report.
 func (t *term) dueUsers() map[string]*dueUser {
-	due, registry := map[string]*dueUser{}, t.Machine.Registry()
+	due := map[string]*dueUser{}
+	registry := t.Machine.Registry()
 	add := func(id string) *dueUser {
 		if due[id] == nil {
 			figures, _ := t.hub.Figures(id)

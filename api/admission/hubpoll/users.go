@@ -161,7 +161,8 @@ func (t *term) findUnreadUsers(ctx context.Context) {
 		settledAt = registry.TenantCount()
 		for _, account := range registry.Tenants() {
 			if account.Status != tenancy.StatusDeleted && !t.hub.Knows(&account) && hivehub.CheckPublishedUserID(account.UserID) == nil && registry.CheckOwned(account.ID) == nil {
-				if settledAt = -1; ctx.Err() == nil && t.polled.claim(account.UserID, t.RefreshAfter()) {
+				settledAt = -1
+				if ctx.Err() == nil && t.polled.claim(account.UserID, t.RefreshAfter()) {
 					_, _, _ = t.poll(ctx, idleUser, account.UserID) // it records its failure
 				}
 			}
@@ -218,7 +219,8 @@ func (t *term) readUser(ctx context.Context, c class, userID string) (hivehub.Us
 	known, isKnown := t.hub.User(userID)
 	account, hasAccount := t.Machine.Registry().Account(t.Machine.Registry().TenantOfUser(userID))
 	if !isKnown && hasAccount { // an imported tenant, or one from before the cluster had a hub
-		known, isKnown = hivehub.UserRow{UserID: userID, Status: tenancy.StatusActive, Plan: account.Plan, Limits: account.Limits}, true
+		known = hivehub.UserRow{UserID: userID, Status: tenancy.StatusActive, Plan: account.Plan, Limits: account.Limits}
+		isKnown = true
 	}
 	if errors.Is(err, hivehub.ErrNotFound) && (!isKnown || known.Status == tenancy.StatusActive) {
 		if !t.routeAnswers(ctx, c) && (isKnown || !t.answersWithoutUsers(ctx, c)) {
@@ -286,7 +288,8 @@ func (t *term) answersFor(ctx context.Context, c class, users []string) bool {
 			continue
 		}
 		_, err := t.readDatabase(ctx, c, id)
-		if asked++; err == nil || asked == maxWitnesses {
+		asked++
+		if err == nil || asked == maxWitnesses {
 			return err == nil
 		}
 	}
@@ -296,7 +299,9 @@ func (t *term) answersFor(ctx context.Context, c class, users []string) bool {
 // recordUser records a change at once, and a confirmation together with others. The database may be nil.
 func (t *term) recordUser(row hivehub.UserRow, database *hivehub.Database, asked time.Time) *outcome {
 	known, _ := t.hub.User(row.UserID)
-	row.LimitVersion, row.Period, row.ResetsAtMs = 0, known.Period, known.ResetsAtMs
+	row.LimitVersion = 0
+	row.Period = known.Period
+	row.ResetsAtMs = known.ResetsAtMs
 	changed := row != known || known.ResetsAtMs == 0 || !t.hasTenant(row.UserID)
 	if changed && known.Status != "" && row.Status != known.Status {
 		t.Logger.Info("a hub user's status changed", "user", row.UserID, "from", known.Status, "to", row.Status)

@@ -127,7 +127,8 @@ func (t *Tenant) admit(within func() (context.Context, context.CancelFunc)) erro
 	if t.takeOwn() {
 		return nil
 	}
-	p, now := t.limiter.Load(), t.meter.now()
+	p := t.limiter.Load()
+	now := t.meter.now()
 	if now >= t.meter.consentEndsNs.Load() {
 		defer t.markDirty() // report that the share was too small
 	}
@@ -228,7 +229,8 @@ func (t *Tenant) awaitRate(request context.Context, capacity headroom) error {
 				wait = min(wait, max(retryIn, time.Millisecond))
 			}
 		default: // the node has a share of the rate; wait for its bucket to refill
-			if wait = p.waitForToken(t.meter.now()); wait > shortWait {
+			wait = p.waitForToken(t.meter.now())
+			if wait > shortWait {
 				return ErrRate
 			}
 		}
@@ -339,7 +341,8 @@ func (m *Meter) exhausted(t *Tenant, write bool) error {
 	} else {
 		left = ledger.Month{}.Left(account.Limits)
 	}
-	noUnits, recalls := false, m.config.Standby.allowed() && m.now() >= t.recallBackoffNs.Load()
+	noUnits := false
+	recalls := m.config.Standby.allowed() && m.now() >= t.recallBackoffNs.Load()
 	for _, one := range []struct {
 		quota      string
 		limit      tenancy.Limit

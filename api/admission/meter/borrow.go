@@ -53,7 +53,8 @@ type loanAnswer struct {
 func (l *borrowQueue) drain() (waiting []chan loanAnswer, inGrace int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	waiting, inGrace = append(l.inGrace, l.waiting...), len(l.inGrace)
+	waiting = append(l.inGrace, l.waiting...)
+	inGrace = len(l.inGrace)
 	l.inGrace, l.waiting = nil, nil
 	return waiting, inGrace
 }
@@ -123,8 +124,10 @@ func (m *Meter) borrowLoop(ctx context.Context) {
 func (m *Meter) borrow(ctx context.Context, tenants []*Tenant) {
 	ctx, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
-	asks, queues := make([]ledger.TokenRequest, len(tenants)), make([][]chan loanAnswer, len(tenants))
-	statements, sent := make([]*turns, len(tenants)), m.now()
+	asks := make([]ledger.TokenRequest, len(tenants))
+	queues := make([][]chan loanAnswer, len(tenants))
+	statements := make([]*turns, len(tenants))
+	sent := m.now()
 	for i, t := range tenants {
 		t.queue.due.Store(false) // clear before draining, so that a later request queues the tenant again
 		waiters, inGrace := t.queue.drain()
@@ -170,7 +173,8 @@ func (m *Meter) failWaiting(tenants []*Tenant, queues [][]chan loanAnswer, err e
 // advance.
 func (t *Tenant) distribute(waiting []chan loanAnswer, inGrace uint64, loan ledger.Loan, sent int64) {
 	t.advance.update(loan.Ahead, sent)
-	now, p := t.meter.now(), t.limiter.Load()
+	now := t.meter.now()
+	p := t.limiter.Load()
 	t.lenderBucket.Store(int64(p.wholeAllowance.BucketWith(loan.Left+t.advance.left(now), now)))
 	// Reject requests locally while the leader's pool is empty. They may ask again maxBucketWait before it has a token,
 	// or as soon as the leader would let them wait for one.

@@ -37,7 +37,8 @@ func newBorrowRequest(incarnation uint64, asks []ledger.TokenRequest) *borrowReq
 		if ask.Queued.Total() > 0 {
 			r.More.Queued = append(r.More.Queued, queuedAsk{i, ask.Queued})
 		}
-		r.More.InGrace, r.More.DebtNs = append(r.More.InGrace, ask.InGrace), append(r.More.DebtNs, ask.DebtNs)
+		r.More.InGrace = append(r.More.InGrace, ask.InGrace)
+		r.More.DebtNs = append(r.More.DebtNs, ask.DebtNs)
 	}
 	return r
 }
@@ -45,7 +46,8 @@ func newBorrowRequest(incarnation uint64, asks []ledger.TokenRequest) *borrowReq
 // asks returns the token requests, with the fields from the message's extension filled in.
 func (r *borrowRequest) asks() []ledger.TokenRequest {
 	for i := range min(len(r.Asks), len(r.More.InGrace), len(r.More.DebtNs)) {
-		r.Asks[i].InGrace, r.Asks[i].DebtNs = r.More.InGrace[i], r.More.DebtNs[i]
+		r.Asks[i].InGrace = r.More.InGrace[i]
+		r.Asks[i].DebtNs = r.More.DebtNs[i]
 	}
 	for _, one := range r.More.Queued {
 		if uint(one.Index) < uint(len(r.Asks)) {
@@ -77,7 +79,9 @@ func newBorrowAnswer(loans []ledger.Loan) *borrowAnswer {
 		if loan.Served.Total()+loan.Queue.Total() > 0 {
 			more.Queued = append(more.Queued, queuedLoan{i, loan.Served, loan.Queue, loan.TurnNs})
 		}
-		more.InGrace, more.GraceLeadNs, more.Retry = append(more.InGrace, loan.InGrace), append(more.GraceLeadNs, loan.GraceLeadNs), append(more.Retry, loan.Retry)
+		more.InGrace = append(more.InGrace, loan.InGrace)
+		more.GraceLeadNs = append(more.GraceLeadNs, loan.GraceLeadNs)
+		more.Retry = append(more.Retry, loan.Retry)
 	}
 	return a
 }
@@ -85,12 +89,16 @@ func newBorrowAnswer(loans []ledger.Loan) *borrowAnswer {
 // loans returns the loans, with the fields from the message's extension filled in.
 func (a *borrowAnswer) loans() []ledger.Loan {
 	for i := range min(len(a.Loans), len(a.More.InGrace), len(a.More.GraceLeadNs), len(a.More.Retry)) {
-		a.Loans[i].InGrace, a.Loans[i].GraceLeadNs, a.Loans[i].Retry = a.More.InGrace[i], a.More.GraceLeadNs[i], a.More.Retry[i]
+		a.Loans[i].InGrace = a.More.InGrace[i]
+		a.Loans[i].GraceLeadNs = a.More.GraceLeadNs[i]
+		a.Loans[i].Retry = a.More.Retry[i]
 	}
 	for _, one := range a.More.Queued {
 		if uint(one.Index) < uint(len(a.Loans)) {
 			loan := &a.Loans[one.Index]
-			loan.Served, loan.Queue, loan.TurnNs = one.Served, one.Queue, one.TurnNs
+			loan.Served = one.Served
+			loan.Queue = one.Queue
+			loan.TurnNs = one.TurnNs
 		}
 	}
 	return a.Loans

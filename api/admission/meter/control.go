@@ -54,7 +54,8 @@ func (m *Meter) syncTenant(t *Tenant, view View, now int64) {
 		m.removeTenant(t)
 		return
 	}
-	book, before := view.Book(t.id), c.holding
+	book := view.Book(t.id)
+	before := c.holding
 	node, _ := view.Cluster().NodeByID(m.header.node)
 	c.holding, _ = ledger.HoldingOf(view, m.header.node, m.header.incarnation, t.id)
 	h := c.holding
@@ -82,7 +83,8 @@ func (m *Meter) syncTenant(t *Tenant, view View, now int64) {
 	if now < m.consentEndsNs.Load() && c.tracker.ReleaseShare() { // the leader is lending, so it needs the share back
 		m.reportNow(t)
 	}
-	if m.syncLimiter(t, h, now); watch || c.tracker.Holds(ledger.Counters{}) {
+	m.syncLimiter(t, h, now)
+	if watch || c.tracker.Holds(ledger.Counters{}) {
 		m.watched[t] = struct{}{}
 	}
 }

@@ -75,7 +75,8 @@ func decodeHeader(raw []byte) (h header, err error) {
 			return h, errTorn
 		}
 		end := 1 + int(rest[0]) // convert first: in byte arithmetic, 1 + 255 overflows to 0
-		*name, rest = string(rest[1:end]), rest[end:]
+		*name = string(rest[1:end])
+		rest = rest[end:]
 	}
 	covered := raw[:len(raw)-len(rest)]
 	if len(rest) < 4 || binary.LittleEndian.Uint32(rest) != crc32.ChecksumIEEE(covered) {

@@ -120,7 +120,8 @@ func (l *Leader) next(p *ledger.Planner) (tick *ledger.Tick, wait int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	defer l.wakeRecalls(p)
-	view, now := l.config.View(), l.now()
+	view := l.config.View()
+	now := l.now()
 	p.Observe(view.Cluster(), now)
 	at, due := p.Due(view, now)
 	switch {

@@ -43,7 +43,8 @@ func (l *Leader) Lend(from string, incarnation uint64, asks []ledger.TokenReques
 
 // consentLoop obtains and renews all nodes' consent to lending until the term ends.
 func (l *Leader) consentLoop(ctx context.Context, planner *ledger.Planner, term uint64) {
-	to, held := ledger.Lender{Node: l.config.Words.Self, Term: term}, map[string]ledger.Lender{}
+	to := ledger.Lender{Node: l.config.Words.Self, Term: term}
+	held := map[string]ledger.Lender{}
 	for ctx.Err() == nil {
 		wait := time.Duration(ledger.ConsentRenewInterval)
 		if !l.requestConsents(ctx, planner, to, held) {
@@ -79,7 +80,8 @@ func (l *Leader) requestConsents(ctx context.Context, planner *ledger.Planner, t
 			}
 			l.mu.Lock()
 			defer l.mu.Unlock()
-			if held[node] = reply.To; !reply.Given {
+			held[node] = reply.To
+			if !reply.Given {
 				planner.DeferShares(l.now()) // another leader is lending, or was until a moment ago
 				return
 			}

@@ -95,13 +95,16 @@ func (m *Meter) Recall(r ledger.Recall) ledger.RecallAnswer {
 	if m.closed {
 		return answer
 	}
-	view, now, lease := m.config.View(), m.now(), m.local.lease.Load()
+	view := m.config.View()
+	now := m.now()
+	lease := m.local.lease.Load()
 	for i, one := range r.Tokens {
 		t, err := m.getOrAdd(tenancy.IDFromNumber(one.Tenant), view, now)
 		if err != nil {
 			continue
 		}
-		if m.syncTenant(t, view, now); t.limiter.Load().local.Tokens == 0 {
+		m.syncTenant(t, view, now)
+		if t.limiter.Load().local.Tokens == 0 {
 			continue // local tokens that the tenant gets later would not be covered by this recall
 		}
 		micro := t.tokens.Recall(t.limiter.Load().local, one.ForNs, lease.SinceNs, now)

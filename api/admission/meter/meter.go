@@ -137,7 +137,9 @@ func open(c Config) (*Meter, error) {
 	if m.file, err = create(c.Files, filepath.Join(c.Dir, name), m.header); err != nil {
 		return nil, err
 	}
-	m.watched, m.awaitingSlot, m.unsettled = map[*Tenant]struct{}{}, map[tenancy.ID]struct{}{}, map[tenancy.ID]struct{}{}
+	m.watched = map[*Tenant]struct{}{}
+	m.awaitingSlot = map[tenancy.ID]struct{}{}
+	m.unsettled = map[tenancy.ID]struct{}{}
 	m.global = m.globalStateOf(c.View())
 	m.local.lease.Store(&ledger.LocalLease{})
 	m.local.wakeup = make(chan struct{}, 1)

@@ -25,7 +25,8 @@ func (m *Meter) startPeriod(t *Tenant, book *ledger.Book, period ledger.Period) 
 	old.awaitUsers()
 	c := &t.control
 	closed := c.tracker
-	c.tracker, c.askedSpent = closed.Rollover(period, ledger.Balance(old.balance.Swap(0))), 0
+	c.tracker = closed.Rollover(period, ledger.Balance(old.balance.Swap(0)))
+	c.askedSpent = 0
 	t.requestAsks.Store(0)
 	t.writeAsks.Store(0)
 	spent := old.slot.spent() != ledger.Totals{}
@@ -112,7 +113,9 @@ func (m *Meter) removeTenant(t *Tenant) {
 			m.file.release(one.slot)
 		}
 	}
-	c.closing, c.removed, c.deleted = nil, true, true
+	c.closing = nil
+	c.removed = true
+	c.deleted = true
 	m.tenants.Delete(t.id)
 	m.count--
 	delete(m.watched, t)

@@ -21,7 +21,8 @@ func (m *Meter) buildReports(view View, now int64, regular bool) (encoded [][]by
 	if m.sending {
 		return nil
 	}
-	regular, m.regularDue = m.regularDue, false
+	regular = m.regularDue
+	m.regularDue = false
 	node, _ := view.Cluster().NodeByID(m.header.node)
 	var tenants []*Tenant
 	if regular {
@@ -73,14 +74,16 @@ func reportLength(entries []ledger.Entry) int {
 // may have been lost. It also retries tenants that are waiting for a slot in the spending file.
 func (m *Meter) recheck(view View, node ledger.Node, now int64) {
 	for _, t := range m.reported {
-		if t.control.awaitsRecheck = false; !t.dirty.Load() && m.hasUnreported(t, view.Book(t.id), node) {
+		t.control.awaitsRecheck = false
+		if !t.dirty.Load() && m.hasUnreported(t, view.Book(t.id), node) {
 			t.markDirty()
 		}
 	}
 	m.reported = nil
 	tried := 0
 	for id := range m.awaitingSlot {
-		if tried++; tried > sweepPerRound || m.visit(id, view, now) == nil {
+		tried++
+		if tried > sweepPerRound || m.visit(id, view, now) == nil {
 			break
 		}
 	}
@@ -123,7 +126,9 @@ func (m *Meter) hasUnreported(t *Tenant, book *ledger.Book, node ledger.Node) bo
 // processes, because an entry of a later process supersedes their quota leases.
 func (m *Meter) appendEntries(entries []ledger.Entry, t *Tenant, view View, node ledger.Node, now int64) []ledger.Entry {
 	m.counts.visits.Add(1)
-	c, book, before := &t.control, view.Book(t.id), len(entries)
+	c := &t.control
+	book := view.Book(t.id)
+	before := len(entries)
 	if c.removed || c.lastReport == m.seq+1 { // the tenant may be in both the regular and the urgent queue
 		return entries
 	}
@@ -145,9 +150,11 @@ func (m *Meter) appendEntries(entries []ledger.Entry, t *Tenant, view View, node
 		entries = append(entries, e)
 	}
 	if len(entries) > before {
-		c.sentNs, c.lastReport = now, m.seq+1
+		c.sentNs = now
+		c.lastReport = m.seq + 1
 		if !c.awaitsRecheck {
-			c.awaitsRecheck, m.reported = true, append(m.reported, t)
+			c.awaitsRecheck = true
+			m.reported = append(m.reported, t)
 		}
 	}
 	return entries

@@ -98,7 +98,8 @@ func (d *reportQueue) hasUrgent() bool {
 func takeFirst[T any](queue *[]T, count int) []T {
 	count = min(count, len(*queue))
 	taken := (*queue)[:count:count]
-	if *queue = (*queue)[count:]; len(*queue) == 0 {
+	*queue = (*queue)[count:]
+	if len(*queue) == 0 {
 		*queue = nil
 	}
 	return taken

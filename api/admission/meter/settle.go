@@ -38,7 +38,9 @@ func (m *Meter) unsettledEntries(id tenancy.ID, book *ledger.Book, node ledger.N
 		for i := range entries {
 			if e := &entries[i]; e.Incarnation == p.incarnation && p.trusted {
 				counts := p.counts(id, e.Period)
-				e.Unknown, e.Drawn, e.Spent = false, counts.drawn, counts.spent
+				e.Unknown = false
+				e.Drawn = counts.drawn
+				e.Spent = counts.spent
 			}
 		}
 		for _, counts := range p.spent[id] {
@@ -64,6 +66,7 @@ func (m *Meter) removeSettledFiles() {
 			m.config.Logger.Warn("removing a settled spending file failed", "file", p.path, "error", err)
 		}
 	}
-	m.oldFiles, m.settled = nil, true
+	m.oldFiles = nil
+	m.settled = true
 	signal(m.local.wakeup)
 }

@@ -104,7 +104,8 @@ func (m *Meter) Unreported(id tenancy.ID) ledger.Totals {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	view, current := m.config.View(), t.month.Load()
+	view := m.config.View()
+	current := t.month.Load()
 	node, _ := view.Cluster().NodeByID(m.header.node)
 	known := view.Book(id).LeaseOf(node.Number, m.header.incarnation, current.period).Spent
 	return current.slot.spent().Minus(known)
@@ -135,7 +136,8 @@ func (m *Meter) Stats() Stats {
 // being drained waits for it to reach zero.
 func (m *Meter) Unsettled() (count int) {
 	m.mu.Lock()
-	ids, count := m.ids(), len(m.awaitingSlot)+len(m.sweep)
+	ids := m.ids()
+	count = len(m.awaitingSlot) + len(m.sweep)
 	for id := range m.unsettled {
 		if m.find(id) == nil {
 			count++

@@ -10,7 +10,8 @@ import (
 func (m *Meter) Surrender(id tenancy.ID) (ledger.Final, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	view, now := m.config.View(), m.now()
+	view := m.config.View()
+	now := m.now()
 	t, err := m.getOrAdd(id, view, now)
 	if err != nil {
 		return ledger.Final{}, err

@@ -171,7 +171,8 @@ func (t *Tenant) spend(write bool, now int64) ledger.Verdict {
 	if limited == 0 {
 		first := t.billed && m.slot.requests.Load() == 0
 		m.slot.count(write, ledger.Units{})
-		if t.markDirty(); first { // report early: a deleted tenant's book is kept for billing only if it has an open lease
+		t.markDirty()
+		if first { // report early: a deleted tenant's book is kept for billing only if it has an open lease
 			t.meter.reportNow(t)
 		}
 		return ledger.Admitted

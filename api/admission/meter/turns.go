@@ -76,7 +76,8 @@ func (t *Tenant) join(turn ledger.TurnKind, w *turnWaiter) *turns {
 		return q
 	}
 	q.arrivals++
-	w.arrival, q.lines[turn] = q.arrivals, append(q.lines[turn], w)
+	w.arrival = q.arrivals
+	q.lines[turn] = append(q.lines[turn], w)
 	if !first && t.meter.canBorrow(now) {
 		t.meter.enqueue(t) // so that it has its place at the leader
 	}
@@ -87,9 +88,11 @@ func (t *Tenant) join(turn ledger.TurnKind, w *turnWaiter) *turns {
 func (t *Tenant) lockTurns() (q *turns, first bool) {
 	for {
 		if q = t.turns.Load(); q == nil {
-			q, first = &turns{changed: make(chan struct{}, 1)}, true
+			q = &turns{changed: make(chan struct{}, 1)}
+			first = true
 		}
-		if q.mu.Lock(); first && t.turns.CompareAndSwap(nil, q) || !first && !q.closed {
+		q.mu.Lock()
+		if first && t.turns.CompareAndSwap(nil, q) || !first && !q.closed {
 			return q, first
 		}
 		q.mu.Unlock()
@@ -141,7 +144,8 @@ func (q *turns) leave(turn ledger.TurnKind, w *turnWaiter) {
 // end gives a statement its outcome. It needs mu.
 func (q *turns) end(turn ledger.TurnKind, i int, err error) {
 	q.lines[turn][i].done <- err
-	if q.lines[turn] = slices.Delete(q.lines[turn], i, i+1); len(q.lines[turn]) == 0 {
+	q.lines[turn] = slices.Delete(q.lines[turn], i, i+1)
+	if len(q.lines[turn]) == 0 {
 		signal(q.changed)
 	}
 }
@@ -159,7 +163,8 @@ func (q *turns) endNext(err error) bool {
 	if len(q.lines[next]) == 0 {
 		return false
 	}
-	if q.sinceOther++; next != ledger.TurnAfterWrite {
+	q.sinceOther++
+	if next != ledger.TurnAfterWrite {
 		q.sinceOther = 0
 	}
 	q.end(next, 0, err)
@@ -231,7 +236,8 @@ func (t *Tenant) noteShortage(q *turns, short bool) {
 func (t *Tenant) closeIfEmpty(q *turns) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.closed = q.count().Total() == 0; q.closed {
+	q.closed = q.count().Total() == 0
+	if q.closed {
 		t.turns.Store(nil)
 	}
 	return q.closed
@@ -243,7 +249,8 @@ func (t *Tenant) serveTurns(q *turns) {
 	hadLeader := m.now()
 	for !t.closeIfEmpty(q) {
 		now := m.now()
-		if m.lastTurnNs.Store(now); m.config.HasLeader() {
+		m.lastTurnNs.Store(now)
+		if m.config.HasLeader() {
 			hadLeader = now
 		}
 		switch wait := time.Duration(q.dueNs.Load() - now); {

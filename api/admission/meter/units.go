@@ -65,7 +65,9 @@ func (m *month) updateBalance(to func(ledger.Balance) ledger.Balance) ledger.Bal
 // setLowWater arranges for more quota to be requested when half of the current balance is spent. It does not when the
 // tenant's quota is nearly used up, because the last units are granted only for requests that are waiting.
 func (m *Meter) setLowWater(current *month, h ledger.Holding) {
-	low, held, standby := noLowWater, ledger.Balance(current.balance.Load()).Units(), ledger.StandbyUnits(h.Left, h.Nodes)
+	low := noLowWater
+	held := ledger.Balance(current.balance.Load()).Units()
+	standby := ledger.StandbyUnits(h.Left, h.Nodes)
 	if m.global.standby && standby.Requests > 0 {
 		low.Requests = held.Requests / 2
 	}
@@ -111,7 +113,8 @@ func (m *Meter) requestStandby(t *Tenant) {
 	if !m.global.standby || m.global.draining {
 		return
 	}
-	held, limited := ledger.Balance(t.month.Load().balance.Load()).Units(), t.limited.Load()
+	held := ledger.Balance(t.month.Load().balance.Load()).Units()
+	limited := t.limited.Load()
 	if held.Requests == 0 && limited&limitsRequests != 0 {
 		t.requestAsks.Add(1)
 	}
@@ -127,6 +130,7 @@ func (t *Tenant) demand(spent uint64, now int64) uint64 {
 	c := &t.control
 	seconds := max(1, uint64((now-c.askedNs)/int64(time.Second)))
 	perSecond := minus(spent, c.askedSpent) / seconds
-	c.askedNs, c.askedSpent = now, spent
+	c.askedNs = now
+	c.askedSpent = spent
 	return max(perSecond, uint64(max(0, t.waiters.count.Load()-1)))
 }

@@ -34,7 +34,8 @@ func (h headroom) timeout() time.Duration {
 
 // unitsLeft returns the tenant's remaining monthly quota, as far as this node knows.
 func (t *Tenant) unitsLeft(write bool) headroom {
-	s, left := t.QuotaStatus(), uint64(math.MaxUint64)
+	s := t.QuotaStatus()
+	left := uint64(math.MaxUint64)
 	if s.Terms == nil {
 		return headroom(left)
 	}

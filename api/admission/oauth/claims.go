@@ -91,7 +91,8 @@ func (s Settings) bindingOf(c claims) (binding tenancy.Binding, err error) {
 	var databases []string
 	var scope string
 	if s.DatabasesClaim != "" {
-		if databases = c.words(s.DatabasesClaim); len(databases) == 0 {
+		databases = c.words(s.DatabasesClaim)
+		if len(databases) == 0 {
 			return binding, fmt.Errorf("it needs the claim %s, with names of databases", s.DatabasesClaim)
 		}
 	}

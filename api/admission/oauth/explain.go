@@ -30,7 +30,8 @@ func (s Settings) Explain(ctx context.Context, token string) Explanation {
 	s = s.WithDefaults()
 	e := Explanation{TenantBy: s.TenantBy}
 	err := s.explain(ctx, token, &e)
-	if e.Valid = err == nil; !e.Valid {
+	e.Valid = err == nil
+	if !e.Valid {
 		e.Reason = err.Error()
 	}
 	return e
@@ -69,7 +70,9 @@ func (s Settings) explain(ctx context.Context, token string, e *Explanation) err
 	}
 	id, version := grant.KeyID(tenancy.IDFromNumber(1))
 	p, err := Principal(anyTenant{}, id, version, 0)
-	e.ExpiresAt, e.Databases, e.MemoryScope = time.UnixMilli(grant.ExpiresAtMs).UTC(), p.Binding().Databases(), p.Binding().Scope()
+	e.ExpiresAt = time.UnixMilli(grant.ExpiresAtMs).UTC()
+	e.Databases = p.Binding().Databases()
+	e.MemoryScope = p.Binding().Scope()
 	e.DataRole, e.Attributes = p.Binding().Restriction().Role(), p.Binding().Restriction().Attributes()
 	for _, f := range tenancy.Permissions() {
 		if f.Grantable() && p.Allows(f) {

@@ -104,7 +104,8 @@ func (i *issuer) run(ctx context.Context) {
 			i.logger.Info("fetching the OAuth issuer's signing keys works again")
 		}
 		pause := refreshEvery
-		if failing = err != nil; failing {
+		failing = err != nil
+		if failing {
 			pause = retryEvery
 		}
 		select {

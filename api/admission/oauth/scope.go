@@ -85,7 +85,9 @@ func LacksScope(p tenancy.Principal, f tenancy.Permission) bool {
 // ScopesFor returns the scopes to ask for after a permission was missing: the usual ones, and one that grants it.
 // There are none if the settings have none.
 func ScopesFor(s Settings, permission string) []string {
-	scopes, prefix, allows := s.WithDefaults().Scopes, "", granting(permission)
+	scopes := s.WithDefaults().Scopes
+	prefix := ""
+	allows := granting(permission)
 	for _, scope := range scopes {
 		if own, word := splitScope(scope); allows(word) {
 			return scopes

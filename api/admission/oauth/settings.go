@@ -46,7 +46,9 @@ type Settings struct {
 
 // WithDefaults returns the effective settings.
 func (s Settings) WithDefaults() Settings {
-	s.Audience, s.TenantBy, s.PermissionsClaim = cmp.Or(s.Audience, s.Resource), cmp.Or(s.TenantBy, ByID), cmp.Or(s.PermissionsClaim, scopeClaim)
+	s.Audience = cmp.Or(s.Audience, s.Resource)
+	s.TenantBy = cmp.Or(s.TenantBy, ByID)
+	s.PermissionsClaim = cmp.Or(s.PermissionsClaim, scopeClaim)
 	if s.Scopes == nil && s.PermissionsClaim == scopeClaim {
 		s.Scopes = []string{bundleRead, bundleWrite, bundleMemory}
 	}

@@ -91,7 +91,8 @@ func (v *Verifier) Verify(token string) (Grant, error) {
 	if len(token) > MaxTokenBytes {
 		return Grant{}, errTooLong
 	}
-	now, hash := time.Now(), sha256.Sum256([]byte(token))
+	now := time.Now()
+	hash := sha256.Sum256([]byte(token))
 	set := v.issuer.current(now)
 	if set != nil {
 		if grant, ok := set.recall(hash); ok && now.UnixMilli() < grant.ExpiresAtMs {

@@ -69,7 +69,8 @@ func (c *Cause) Take() []Change {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	changes := c.changes
-	c.collecting, c.changes = false, nil
+	c.collecting = false
+	c.changes = nil
 	return changes
 }
 

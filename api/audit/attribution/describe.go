@@ -61,7 +61,8 @@ func describeTenant(c fsm.Change[fsm.ChangedTenant]) []Change {
 	}
 	before, after := sides(c, tenantFields)
 	changes := compare(object{"tenant", id.String(), id}, before, after)
-	old, now := cmp.Or(c.Before, &fsm.ChangedTenant{}), cmp.Or(c.After, &fsm.ChangedTenant{})
+	old := cmp.Or(c.Before, &fsm.ChangedTenant{})
+	now := cmp.Or(c.After, &fsm.ChangedTenant{})
 	for _, name := range keysOfBoth(old.Databases, now.Databases) {
 		if before, after := databaseFields(old, name), databaseFields(now, name); !maps.Equal(before, after) {
 			changes = append(changes, compare(object{"database", name, id}, before, after)...)

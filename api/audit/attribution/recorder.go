@@ -44,7 +44,8 @@ func (r *Recorder) Applied(cause *Cause, c command.Command, result fsm.Result) {
 	if result.Changes == nil {
 		return
 	}
-	changes, unasked := describe(result.Changes), Origin{Function: ByCluster}
+	changes := describe(result.Changes)
+	unasked := Origin{Function: ByCluster}
 	switch c.(type) {
 	case *command.HubChange, *command.HubPoll, *command.HubUpdate:
 		unasked.Function = ByHub

@@ -147,7 +147,8 @@ func (k *Keeper) round(ctx context.Context, from int) (next int, err error) {
 	if !known {
 		return next, errors.New("the digests at the checkpoint were discarded before they could be compared")
 	}
-	voters, learners := k.config.Node.Membership().Voters(), k.config.Node.Membership().Learners()
+	voters := k.config.Node.Membership().Voters()
+	learners := k.config.Node.Membership().Learners()
 	answers := k.collectVotes(ctx, index, own, nodes)
 	j := judge(voters, learners, answers)
 	k.note(index, nodes, j)

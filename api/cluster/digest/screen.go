@@ -55,7 +55,8 @@ func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (su
 	request, _ := peer.Marshal(&question{Sum: sumOf(own), more: screening{ // numbers and bytes always encode
 		Screen: true, Applied: k.config.Machine.Applied(), First: placesOnWire([]fsm.Place{own[0].Place})[0],
 	}})
-	ballots, errs := make([]ballot, len(nodes)), make([]error, len(nodes))
+	ballots := make([]ballot, len(nodes))
+	errs := make([]error, len(nodes))
 	var asking sync.WaitGroup
 	for i, node := range nodes {
 		if node == k.config.Node.Self().ID {
@@ -71,7 +72,8 @@ func (k *Keeper) screen(ctx context.Context, own []fsm.Vote, nodes []string) (su
 			k.config.Logger.Debug("no digests received", "node", node, "error", errs[i].Error())
 			continue
 		}
-		answered, received = append(answered, node), append(received, ballots[i])
+		answered = append(answered, node)
+		received = append(received, ballots[i])
 	}
 	return suspectsOf(own, received), answered
 }

@@ -60,7 +60,8 @@ func (g *Group) serveCertificate(_ context.Context, _ string, request []byte) ([
 
 // renew takes this node's part of a renewal. The authority's signature counts, not who brought it.
 func (g *Group) renew(renewal Renewal) Certificate {
-	self, identity := g.config.Node.Self(), g.config.Node.Identity()
+	self := g.config.Node.Self()
+	identity := g.config.Node.Identity()
 	own := Certificate{NodeID: self.ID, Name: self.Name}
 	if renewed, found := renewal.Certificates[self.ID]; found {
 		err := identity.CheckRenewal([]byte(renewed), []byte(renewal.Authority))

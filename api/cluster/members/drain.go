@@ -83,8 +83,10 @@ func (g *Group) DrainOf(ctx context.Context, p tenancy.Principal, name string) (
 	}
 	d := Drain{Node: m.ID, Name: m.Name, State: DrainNone, Voters: left.Voters, FailuresTolerated: left.FailuresTolerated()}
 	w, err := g.workOf(ctx, m.ID)
-	if d.Answers = err == nil; d.Answers {
-		d.Requests, d.Transactions = w.Requests, w.Transactions
+	d.Answers = err == nil
+	if d.Answers {
+		d.Requests = w.Requests
+		d.Transactions = w.Transactions
 	}
 	if !g.config.Machine.DrainingMember(m.ID) {
 		return d, nil

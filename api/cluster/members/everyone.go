@@ -17,8 +17,10 @@ const AskPatience = 2 * time.Second
 func Everyone[T any](ctx context.Context, node *raft.Node, method string, request []byte, own func(context.Context) (T, error)) (answers []T, missing []string) {
 	ctx, cancel := context.WithTimeout(ctx, AskPatience)
 	defer cancel()
-	members, self := node.Members(ctx), node.Self().ID
-	found, faults := make([]T, len(members)), make([]error, len(members))
+	members := node.Members(ctx)
+	self := node.Self().ID
+	found := make([]T, len(members))
+	faults := make([]error, len(members))
 	var group sync.WaitGroup
 	for i, m := range members {
 		group.Go(func() {

@@ -106,6 +106,7 @@ func (w *settingsWatch) allowHandover(now time.Time) bool {
 	if since > 2*longestPause {
 		w.pause = 0
 	}
-	w.handedOver, w.pause = now, min(max(4*w.pause, leastPause), longestPause)
+	w.handedOver = now
+	w.pause = min(max(4*w.pause, leastPause), longestPause)
 	return true
 }

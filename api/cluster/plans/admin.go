@@ -183,7 +183,9 @@ func (a *Admin) removed(ctx context.Context, table tenancy.PlanTable, r Request)
 // overview also brings the other cells up to date.
 func (a *Admin) overview(ctx context.Context) Overview {
 	others, missing := a.cells.SharePlans(ctx)
-	o, table, counts := Overview{MissingCells: missing}, a.catalog.Table(), map[string]int{}
+	o := Overview{MissingCells: missing}
+	table := a.catalog.Table()
+	counts := map[string]int{}
 	for _, usage := range append(others, a.catalog.Usage()) {
 		o.Pending += usage.Pending
 		for name, count := range usage.Tenants {

@@ -126,7 +126,8 @@ func (w *boltWriter) relationship(id value.RelationshipID) {
 // path appends the path's entities, each once, and its steps: the position of a relationship, counted from 1 and negative
 // against its direction, and that of the node it leads to, counted from 0.
 func (w *boltWriter) path(p *value.Path) {
-	nodes, relationships := positions[value.NodeID]{}, positions[value.RelationshipID]{}
+	nodes := positions[value.NodeID]{}
+	relationships := positions[value.RelationshipID]{}
 	steps := make([]int64, 0, 2*len(p.Relationships))
 	from := p.Nodes[0]
 	nodes.of(from)
@@ -182,7 +183,8 @@ func (p *positions[ID]) of(id ID) int64 {
 			p.at = map[ID]int64{}
 		}
 		at = int64(len(p.list))
-		p.at[id], p.list = at, append(p.list, id)
+		p.at[id] = at
+		p.list = append(p.list, id)
 	}
 	return at
 }

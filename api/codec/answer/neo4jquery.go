@@ -141,7 +141,8 @@ func (w *queryWriter) point(p value.Point) {
 	}
 	before := byte('(')
 	for _, coordinate := range coordinatesOf(p) {
-		w.dst, before = value.AppendFloat(append(w.dst, before), coordinate.Float()), ' '
+		w.dst = value.AppendFloat(append(w.dst, before), coordinate.Float())
+		before = ' '
 	}
 	w.raw(`)"`)
 }

@@ -165,7 +165,8 @@ const maxEntities = MaxRowBytes / 32
 
 // add reports whether the row can still fit.
 func (e *entities) add(v value.Value) bool {
-	if e.left--; e.left < 0 || !e.graph.room.work(1) || len(e.nodes.list)+len(e.relationships.list) > maxEntities {
+	e.left--
+	if e.left < 0 || !e.graph.room.work(1) || len(e.nodes.list)+len(e.relationships.list) > maxEntities {
 		return false
 	}
 	fits := true

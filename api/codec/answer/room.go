@@ -61,7 +61,8 @@ func (r *room) extend(length int) bool {
 
 // work counts steps, and reports whether the row may go on.
 func (r *room) work(steps int) bool {
-	if r.steps += steps; r.steps < stepsPerCheckpoint || r.err != nil {
+	r.steps += steps
+	if r.steps < stepsPerCheckpoint || r.err != nil {
 		return r.err == nil
 	}
 	r.steps = 0

@@ -74,7 +74,8 @@ func (s *strict) Transform(to, from []byte, atEOF bool) (written, read int, err 
 	written, read, err = s.Transformer.Transform(to, from, atEOF)
 	copied := bytes.HasSuffix(from[:read], to[:written]) // UTF-8 is passed through, so a U+FFFD in it is the text's own
 	if !s.begun && read > 0 {
-		s.begun, s.wide = true, s.wide || bytes.HasPrefix(from, []byte("\xff\xfe")) || bytes.HasPrefix(from, []byte("\xfe\xff"))
+		s.begun = true
+		s.wide = s.wide || bytes.HasPrefix(from, []byte("\xff\xfe")) || bytes.HasPrefix(from, []byte("\xfe\xff"))
 	}
 	if at := bytes.Index(to[:written], replacement); at >= 0 && !copied && bytes.Count(to[:written], replacement) > s.ownReplacements(from[:read]) {
 		written, err = at, errReplaced

@@ -65,7 +65,8 @@ type boundedReaderAt struct {
 
 // ReadAt implements io.ReaderAt.
 func (b *boundedReaderAt) ReadAt(p []byte, offset int64) (int, error) {
-	if b.left -= int64(len(p)); b.left < 0 {
+	b.left -= int64(len(p))
+	if b.left < 0 {
 		return 0, errors.New("the ZIP archive must have one file, but has very many")
 	}
 	return b.in.ReadAt(p, offset)

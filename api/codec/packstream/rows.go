@@ -76,7 +76,8 @@ func (r *Reader) mapOf(n, depth int) (value.Value, error) {
 			return value.Null, malformed("%s as the key of a map", key.Kind())
 		}
 		if first {
-			k.encoded, k.names = append(k.encoded, from[:len(from)-len(r.bytes)]), append(k.names, key.Str())
+			k.encoded = append(k.encoded, from[:len(from)-len(r.bytes)])
+			k.names = append(k.names, key.Str())
 		}
 		item, err := r.value(depth + 1)
 		if err != nil {

@@ -110,9 +110,13 @@ func appendInts(dst []byte, tag byte, fields ...int64) []byte {
 }
 
 func appendDateTime(dst []byte, t value.DateTime, localSeconds bool) []byte {
-	offsetTag, zoneTag, seconds := byte(tagDateTime), byte(tagDateTimeZone), t.EpochSeconds
+	offsetTag := byte(tagDateTime)
+	zoneTag := byte(tagDateTimeZone)
+	seconds := t.EpochSeconds
 	if localSeconds {
-		offsetTag, zoneTag, seconds = tagDateTimeOld, tagDateTimeZoneOld, seconds+int64(t.OffsetSeconds)
+		offsetTag = tagDateTimeOld
+		zoneTag = tagDateTimeZoneOld
+		seconds += int64(t.OffsetSeconds)
 	}
 	if t.Zone == "" {
 		return appendInts(dst, offsetTag, seconds, int64(t.Nano), int64(t.OffsetSeconds))
@@ -122,7 +126,8 @@ func appendDateTime(dst []byte, t value.DateTime, localSeconds bool) []byte {
 }
 
 func appendPoint(dst []byte, p value.Point) []byte {
-	tag, fields := byte(tagPoint2D), 3
+	tag := byte(tagPoint2D)
+	fields := 3
 	if p.ThreeDimensional() {
 		tag, fields = tagPoint3D, 4
 	}

@@ -100,7 +100,8 @@ func (r *reader) atArray() bool {
 // length reads a length, which is 0 after an error. Each item has at least one byte.
 func (r *reader) length(decode func() (int, error)) int {
 	n := scalar(r, decode)
-	if r.expect(n >= 0 && n <= r.rest.Len(), "a length reaches beyond its end"); r.err != nil {
+	r.expect(n >= 0 && n <= r.rest.Len(), "a length reaches beyond its end")
+	if r.err != nil {
 		return 0
 	}
 	return n
@@ -129,7 +130,8 @@ func (r *reader) integer() int64 {
 
 func (r *reader) value(depth int) value.Value {
 	r.expect(depth <= value.MaxNesting, "lists and maps are nested too deeply")
-	if r.seen++; r.seen%value.LookEvery == 0 && r.look != nil && r.err == nil {
+	r.seen++
+	if r.seen%value.LookEvery == 0 && r.look != nil && r.err == nil {
 		r.err = r.look()
 	}
 	const untagged = `a value must be "Null" or a map with one key: Bool, Int, Float, Bytes, Str, Array or Map`
@@ -171,10 +173,12 @@ func (r *reader) pairs(depth int) *value.Map {
 	for range r.length(r.decoder.DecodeArrayLen) {
 		r.expect(r.length(r.decoder.DecodeArrayLen) == 2, "an entry of a Map must be a key and a value")
 		key := r.value(depth)
-		if r.expect(key.Kind() == value.KindString, "a key of a Map must be a Str"); r.err != nil {
+		r.expect(key.Kind() == value.KindString, "a key of a Map must be a Str")
+		if r.err != nil {
 			break
 		}
-		keys, values = append(keys, key.Str()), append(values, r.value(depth))
+		keys = append(keys, key.Str())
+		values = append(values, r.value(depth))
 	}
 	return value.NewMap(keys, values)
 }

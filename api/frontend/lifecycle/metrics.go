@@ -77,7 +77,8 @@ func (m *metrics) observe(r *Request, took time.Duration) {
 }
 
 func (m *metrics) observeHTTP(r *Request, took time.Duration) {
-	name, class := r.name(), statusClasses[0]
+	name := r.name()
+	class := statusClasses[0]
 	if r.rejected { // it reached no route
 		name = unknownPath
 	}

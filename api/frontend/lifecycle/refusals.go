@@ -52,7 +52,8 @@ func (s *refusals) ownRecord(r audit.Record, now time.Time) bool {
 	if c.rest.Rows == 0 {
 		c.rest = audit.Record{TenantID: r.TenantID, KeyID: r.KeyID, Function: r.Function, Outcome: r.Outcome, Code: r.Code, Object: MoreOfTheSame}
 	}
-	if c.rest.Rows++; c.rest.KeyID != r.KeyID {
+	c.rest.Rows++
+	if c.rest.KeyID != r.KeyID {
 		c.rest.KeyID = ""
 	}
 	if c.rest.Function != r.Function {
@@ -63,12 +64,14 @@ func (s *refusals) ownRecord(r audit.Record, now time.Time) bool {
 
 // TakeRefusals returns records for the refusals that have got none since the last call. They have no time.
 func (p *Pipeline) TakeRefusals() (records []audit.Record) {
-	s, now := &p.refusals, time.Now()
+	s := &p.refusals
+	now := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for kind, c := range s.kinds {
 		if c.rest.Rows > 0 {
-			records, c.rest = append(records, c.rest), audit.Record{}
+			records = append(records, c.rest)
+			c.rest = audit.Record{}
 		} else if c.own.TokensAt(now) >= refusalsBurst {
 			delete(s.kinds, kind)
 		}

@@ -42,7 +42,8 @@ func (r *Request) EndSpan() {
 	if !r.admitted.IsZero() {
 		phase.Note(r.Trace(context.Background()), phase.Admission, r.Started, r.admitted)
 	}
-	operation, database := cmp.Or(r.Operation, r.name()), ""
+	operation := cmp.Or(r.Operation, r.name())
+	database := ""
 	if operation == tenancy.PermissionByPlan.Name() { // its query has not been parsed
 		operation = "cypher"
 	}

@@ -91,7 +91,8 @@ func TraceParentFromMetadata(metadata *value.Map) TraceParent {
 
 // ParseTraceParent returns the parent in a text.
 func ParseTraceParent(text string) TraceParent {
-	if text = strings.Trim(text, " \t"); len(text) < len(layout) {
+	text = strings.Trim(text, " \t")
+	if len(text) < len(layout) {
 		return ""
 	}
 	for i := range len(layout) {

@@ -65,7 +65,8 @@ func (c *Conn) closeIfIdle() {
 func (t *idleTimer) stop() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.deadline = (time.Time{}); t.timer != nil {
+	t.deadline = time.Time{}
+	if t.timer != nil {
 		t.timer.Stop()
 	}
 }

@@ -70,7 +70,8 @@ func (s *Server) accept(conn net.Conn) {
 	defer s.mu.Unlock()
 	hangUp := func() { _ = conn.Close() }
 	most := s.limits.connections()
-	if s.connections.Resize(int64(most), int64(most)/4); s.stopping || len(s.open) >= most {
+	s.connections.Resize(int64(most), int64(most)/4)
+	if s.stopping || len(s.open) >= most {
 		hangUp()
 		return
 	}

@@ -38,7 +38,8 @@ func (p *FairShare) Resize(total, alone int64) {
 func (p *FairShare) Take(tenant tenancy.ID, n int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	own, free := p.held[tenant]+n, p.total-p.used-n
+	own := p.held[tenant] + n
+	free := p.total - p.used - n
 	if own > p.guaranteed && own*(p.total-p.alone) > free*p.alone {
 		return false
 	}

@@ -33,7 +33,8 @@ func (s *strangers) remove(c *Conn) {
 		return
 	}
 	s.conns = slices.Delete(s.conns, i, i+1)
-	if s.byHost[c.host]--; s.byHost[c.host] == 0 {
+	s.byHost[c.host]--
+	if s.byHost[c.host] == 0 {
 		delete(s.byHost, c.host)
 	}
 }

@@ -65,7 +65,8 @@ func (c *Conn) Keep(bytes int64) {
 	o := &c.owner
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.bytes += bytes; o.known {
+	o.bytes += bytes
+	if o.known {
 		c.server.memory.Add(o.tenant, bytes)
 	}
 }

@@ -91,7 +91,8 @@ func (m *Monitor) Get(ctx context.Context, p tenancy.Principal, id string) (Runn
 }
 
 func (m *Monitor) listLocal() (own queryList) {
-	self, now := m.node.Self(), time.Now()
+	self := m.node.Self()
+	now := time.Now()
 	own.queries = make([]RunningQuery, 0)
 	for _, q := range m.running.List() {
 		own.more.Changes = append(own.more.Changes, q.Changes)

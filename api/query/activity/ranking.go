@@ -37,7 +37,8 @@ func (s *Statistics) localRanking(ctx context.Context, request statisticsRequest
 	if _, err := s.authorize(ctx, request, tenancy.PermissionQueryAdmin); err != nil {
 		return nil, err
 	}
-	sums, lives := map[cypher.Shape]*rankedShape{}, live(s.machine.Registry())
+	sums := map[cypher.Shape]*rankedShape{}
+	lives := live(s.machine.Registry())
 	s.Visit(time.Now(), func(e *StatisticsEntry) {
 		if !lives(e.Tenant, e.Database) {
 			return
@@ -56,7 +57,8 @@ func (s *Statistics) localRanking(ctx context.Context, request statisticsRequest
 func (r *rankedShape) add(other *rankedShape) {
 	r.Figures.Add(&other.Figures)
 	r.MissingIndex = r.MissingIndex || other.MissingIndex
-	r.Tenants, r.ProcessorUs = append(r.Tenants, other.Tenants...), append(r.ProcessorUs, other.ProcessorUs...)
+	r.Tenants = append(r.Tenants, other.Tenants...)
+	r.ProcessorUs = append(r.ProcessorUs, other.ProcessorUs...)
 }
 
 // Rank returns the shapes of all tenants that have taken the most processor time. It loads no tenant. Errors are *apierror.Error.
@@ -64,7 +66,8 @@ func (s *Statistics) Rank(ctx context.Context, p tenancy.Principal, limit int) (
 	if err := s.gate.Allow(p, tenancy.PermissionQueryAdmin); err != nil {
 		return types.TopQueries{}, err
 	}
-	if limit = cmp.Or(limit, defaultRanked); limit < 1 || limit > maxRanked {
+	limit = cmp.Or(limit, defaultRanked)
+	if limit < 1 || limit > maxRanked {
 		return types.TopQueries{}, apierror.New(apierror.BadRequest, `"limit" must be an integer from 1 to %d`, maxRanked)
 	}
 	answers, missing, err := gather(ctx, s.node, methodRanking, statisticsRequest{KeyID: p.KeyID(), AuthVersion: p.AuthVersion()}, s.localRanking)

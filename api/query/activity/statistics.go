@@ -72,7 +72,8 @@ func live(registry *fsm.Registry) func(tenancy.ID, tenancy.DatabaseID) bool {
 
 func (s *Statistics) sweep(registry *fsm.Registry, now time.Time) {
 	if registry != s.swept || now.Sub(s.sweptAt) >= sweepEvery {
-		s.swept, s.sweptAt = registry, now
+		s.swept = registry
+		s.sweptAt = now
 		s.Sweep(now, live(registry))
 	}
 }

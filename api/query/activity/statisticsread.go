@@ -78,7 +78,9 @@ func (t *StatisticsTable) Sweep(now time.Time, live func(tenancy.ID, tenancy.Dat
 			known, lives := false, false
 			s.removeIf(h, func(k key, _ *row) bool {
 				if !known || k.database != last { // most tenants have one
-					known, last, lives = true, k.database, live(tenant, k.database)
+					known = true
+					last = k.database
+					lives = live(tenant, k.database)
 				}
 				return !lives
 			})

@@ -10,7 +10,8 @@ type place struct {
 
 // SetCollecting starts or stops a database's collection, and reports whether that was a change. A stop lasts while the database is live.
 func (t *StatisticsTable) SetCollecting(tenant tenancy.ID, database tenancy.DatabaseID, on bool) (changed bool) {
-	s, p := &t.shards[tenant.Number()%shardCount], place{tenant, database}
+	s := &t.shards[tenant.Number()%shardCount]
+	p := place{tenant, database}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_, stopped := s.stopped[p]

@@ -84,7 +84,8 @@ type StatisticsTable struct {
 func newStatisticsTable() *StatisticsTable {
 	t := &StatisticsTable{born: time.Now()}
 	for i := range t.shards {
-		t.shards[i].holders, t.shards[i].users = map[tenancy.ID]*holder{}, map[cypher.Shape]int{}
+		t.shards[i].holders = map[tenancy.ID]*holder{}
+		t.shards[i].users = map[cypher.Shape]int{}
 		t.shards[i].stopped = map[place]struct{}{}
 	}
 	return t
@@ -135,7 +136,8 @@ func (s *shard) row(h *holder, k key) *row {
 	if i := slices.Index(h.keys, k); i >= 0 {
 		return h.rows[i]
 	}
-	h.keys, h.rows = append(h.keys, k), append(h.rows, new(row))
+	h.keys = append(h.keys, k)
+	h.rows = append(h.rows, new(row))
 	s.account(h, k, 1)
 	return h.rows[len(h.rows)-1]
 }
@@ -146,7 +148,8 @@ func (s *shard) account(h *holder, k key, sign int) {
 	h.bytes += sign * (rowBytes + textBytes + len(text))
 	s.bytes += sign * rowBytes
 	before := s.users[k.shape]
-	if s.users[k.shape] += sign; before == 0 || before+sign == 0 {
+	s.users[k.shape] += sign
+	if before == 0 || before+sign == 0 {
 		s.bytes += sign * (textBytes + len(text))
 	}
 	if before+sign == 0 {
@@ -163,7 +166,9 @@ func (r *row) missingIndex() string {
 
 func (s *shard) setIndex(h *holder, r *row, statement string) {
 	more := len(statement) - len(r.missingIndex())
-	h.bytes, s.bytes, r.index = h.bytes+more, s.bytes+more, unique.Handle[string]{}
+	h.bytes += more
+	s.bytes += more
+	r.index = unique.Handle[string]{}
 	if statement != "" {
 		r.index = unique.Make(statement)
 	}
@@ -175,11 +180,13 @@ func (s *shard) removeIf(h *holder, chosen func(key, *row) bool) {
 		if chosen(h.keys[i], h.rows[i]) {
 			s.setIndex(h, h.rows[i], "")
 			s.account(h, h.keys[i], -1)
-			h.keys, h.rows = slices.Delete(h.keys, i, i+1), slices.Delete(h.rows, i, i+1)
+			h.keys = slices.Delete(h.keys, i, i+1)
+			h.rows = slices.Delete(h.rows, i, i+1)
 		}
 	}
 	if cap(h.keys) > 2*len(h.keys) {
-		h.keys, h.rows = slices.Clone(h.keys), slices.Clone(h.rows)
+		h.keys = slices.Clone(h.keys)
+		h.rows = slices.Clone(h.rows)
 	}
 }
 

@@ -56,7 +56,8 @@ func (m *Monitor) OfKey(ctx context.Context, p tenancy.Principal) []fn.RunningQu
 
 // localOfKey returns the queries of an API key on this node, and its idle transactions that hold locks.
 func (m *Monitor) localOfKey(keyID string) (list []fn.RunningQuery) {
-	transactions, now := m.txs.LockingOf(keyID), time.Now()
+	transactions := m.txs.LockingOf(keyID)
+	now := time.Now()
 	for _, q := range m.running.OfKey(keyID) {
 		shown := fn.RunningQuery{
 			ID: m.queryID(q.Number), Database: databases.DisplayName(q.Database), Text: q.Text, Started: q.Started, Elapsed: now.Sub(q.Started),

@@ -84,7 +84,8 @@ func (f *footprinter) merge(kind graph.EntityKind, id uint64) {
 func (f *footprinter) finish(before *graph.Graph, after *counter) *footprint {
 	var made footprint
 	for i := range made.Entities {
-		kind, e := graph.EntityKind(i), &made.Entities[i]
+		kind := graph.EntityKind(i)
+		e := &made.Entities[i]
 		e.census, e.Spans = censusOf(after.graph, kind), encodeSpans(f.created[kind])
 		e.Count = after.within(kind, e.Spans)
 		e.Deletes = e.Total < censusOf(before, kind).Total+e.Count
@@ -93,18 +94,23 @@ func (f *footprinter) finish(before *graph.Graph, after *counter) *footprint {
 			e.Count = after.within(kind, e.Spans)
 		}
 		if len(e.Spans) > maxSpanBytes {
-			e.Spans, e.Count, e.Scattered = nil, 0, true
+			e.Spans = nil
+			e.Count = 0
+			e.Scattered = true
 		}
 	}
-	made.Labels, made.Relabels = after.labelled(made.Entities[graph.NodeEntity].Spans), f.relabels
+	made.Labels = after.labelled(made.Entities[graph.NodeEntity].Spans)
+	made.Relabels = f.relabels
 	room := maxLabelBytes
 	for _, label := range slices.Sorted(maps.Keys(made.Labels)) {
-		if room -= len(label); room < 0 {
+		room -= len(label)
+		if room < 0 {
 			delete(made.Labels, label)
 		}
 	}
 	if before.Meta().SchemaVersion != after.graph.Meta().SchemaVersion {
-		was, is := schemaNames(before), schemaNames(after.graph)
+		was := schemaNames(before)
+		is := schemaNames(after.graph)
 		made.Added, made.Dropped = without(is, was), without(was, is)
 	}
 	return &made
@@ -119,7 +125,8 @@ func encodeSpans(spans []span) (encoded []byte) {
 	}
 	end := uint64(0)
 	for _, s := range union {
-		encoded, end = binary.AppendUvarint(binary.AppendUvarint(encoded, s[0]-end), s[1]-s[0]), s[1]
+		encoded = binary.AppendUvarint(binary.AppendUvarint(encoded, s[0]-end), s[1]-s[0])
+		end = s[1]
 	}
 	return encoded
 }
@@ -152,7 +159,8 @@ type counter struct {
 }
 
 func (c *counter) goesOn() bool {
-	if c.visited++; c.visited%paceEvery == 0 && c.err == nil {
+	c.visited++
+	if c.visited%paceEvery == 0 && c.err == nil {
 		c.err = c.pace()
 	}
 	return c.err == nil

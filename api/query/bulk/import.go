@@ -66,7 +66,8 @@ func (x *Transfers) checkQuota(registry *fsm.Registry, tenant tenancy.ID, databa
 	if !known || err != nil {
 		return cmp.Or(err, fsm.ErrTenantUnknown)
 	}
-	used, limit := registry.Usage(tenant), account.MaxDatabaseBytes.Or(tenancy.LimitOf(cmp.Or(x.machine.MaxDatabaseBytes(), fsm.DefaultMaxDatabaseBytes)))
+	used := registry.Usage(tenant)
+	limit := account.MaxDatabaseBytes.Or(tenancy.LimitOf(cmp.Or(x.machine.MaxDatabaseBytes(), fsm.DefaultMaxDatabaseBytes)))
 	if refused := cmp.Or(tenancy.CheckGrowth(account.Limits, used, used.Plus(growth)), tenancy.CheckDatabaseGrowth(limit, meta.Bytes, meta.Bytes+growth.Bytes)); refused != nil {
 		refused.ExpiryPaused = meta.Expiry.Rules > 0 && meta.Expiry.Pause != graph.ExpiryRuns
 		return refused
@@ -117,7 +118,8 @@ func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (rece
 		}
 	}
 	receipt = written.Receipt
-	receipt.Replayed, receipt.Bookmark = summary.Replayed, summary.Bookmark
+	receipt.Replayed = summary.Replayed
+	receipt.Bookmark = summary.Bookmark
 	return receipt, nil
 }
 

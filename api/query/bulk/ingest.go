@@ -51,7 +51,9 @@ func (x *Transfers) Ingest(ctx context.Context, t Transfer, in Ingestion) (trans
 		detail := fmt.Sprintf("%s. Before that, %d steps with %d nodes, %d relationships and %d statements were written, and they are not rolled back",
 			refused.Reason(), report.Steps, report.Nodes, report.Relationships, report.Statements)
 		refused = refused.AfterBatches(report.Steps)
-		if refused.Detail, refused.Hint = detail, "sending the body again would write them twice; only an import with an Idempotency-Key can be resumed"; t.IdempotencyKey != "" {
+		refused.Detail = detail
+		refused.Hint = "sending the body again would write them twice; only an import with an Idempotency-Key can be resumed"
+		if t.IdempotencyKey != "" {
 			refused.Hint = "send the body again under the same Idempotency-Key: they are not written twice"
 		}
 		if slices.Contains(report.Notes, transfer.NotePausedExpiry) {
@@ -87,7 +89,8 @@ func (x *Transfers) ingest(ctx context.Context, t Transfer, in Ingestion) (repor
 	}
 	grow := func(bytes int64) error { return cmp.Or(in.Load.Pace(), in.Load.Grow(bytes)) }
 	plan, err := source.NewPlanWithin(in.Files, in.Options, grow)
-	if in.Load.Yield(); err != nil {
+	in.Load.Yield()
+	if err != nil {
 		return transfer.Report{Tables: source.DraftOf(err).Tables}, err
 	}
 	job, err := transfer.New(ctx, plan, transfer.Config{Target: ingestTarget{x, t}, Skip: in.Skip, StepSize: in.StepSize, Grow: grow, Rest: in.Load.Yield})

@@ -80,7 +80,8 @@ func (x *Transfers) writtenSteps(tenant tenancy.ID, name string) (keys []*comman
 		if record == nil || record.Err != nil || len(record.Refusal) > 0 {
 			return keys
 		}
-		key.Hash, keys = record.Hash, append(keys, key)
+		key.Hash = record.Hash
+		keys = append(keys, key)
 	}
 }
 
@@ -119,7 +120,8 @@ func (v *inventory) add(s stepRecord) {
 		}
 		k.missing += e.Count - min(e.Count, v.within(graph.EntityKind(kind), e.Spans))
 	}
-	if v.schema = append(v.schema, s.Footprint.Added...); s.Footprint.Dropped != nil {
+	v.schema = append(v.schema, s.Footprint.Added...)
+	if s.Footprint.Dropped != nil {
 		v.schema = without(v.schema, s.Footprint.Dropped)
 	}
 }
@@ -142,7 +144,8 @@ func (v *inventory) checkLabels(f *footprint) {
 // loss says what is gone; "" if nothing is.
 func (v *inventory) loss() string {
 	for i, name := range [...]string{graph.NodeEntity: "nodes", graph.RelationshipEntity: "relationships"} {
-		kind, k := graph.EntityKind(i), v.kinds[i]
+		kind := graph.EntityKind(i)
+		k := v.kinds[i]
 		switch {
 		case k.missing == 0 && k.unlisted <= censusOf(v.graph, kind).Total && (k.whole.Total == 0 || v.keeps(kind, k.whole)):
 		case v.graph.Meta().Nodes == 0:

@@ -33,7 +33,10 @@ func StepParameters(s step.Step, t Transfer) *value.Map {
 // stepOf reverses StepParameters. Malformed parameters yield a step without data, which step.Apply rejects.
 func stepOf(r *statement.Run) step.Step {
 	all := value.MapOf(r.Input.Parameters)
-	data, last, number, skip := record.Field(all, "data"), record.Field(all, "last"), record.Field(all, "number"), record.Field(all, "skip")
+	data := record.Field(all, "data")
+	last := record.Field(all, "last")
+	number := record.Field(all, "number")
+	skip := record.Field(all, "skip")
 	if data.Kind() != value.KindBytes || last.Kind() != value.KindBool || number.Kind() != value.KindInt || skip.Kind() != value.KindBool {
 		return step.Step{}
 	}
@@ -160,7 +163,9 @@ func (w *StepWriter) runStatement(ctx context.Context, r *statement.Run, draft *
 	}
 	r.Options.Seed++ // or every statement would draw the same random numbers
 	options := r.Options
-	options.Parameters, options.Projections = parameters, nil // a resumed import would lack the projections of its earlier steps
+	// a resumed import would lack the projections of its earlier steps
+	options.Parameters = parameters
+	options.Projections = nil
 	summary, err := cypher.Write(ctx, query, draft, options, rows)
 	return summary.Stats, err
 }

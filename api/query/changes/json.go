@@ -24,15 +24,19 @@ const (
 func (r *Renderer) JSON(c *Change) (types.Change, error) {
 	w := jsonWriter{Renderer: r, budget: c.budget}
 	if r.encodedOrigin != c.Origin {
-		if w.value(r.metadataOf(c)); w.err != nil {
+		w.value(r.metadataOf(c))
+		if w.err != nil {
 			return types.Change{}, w.err
 		}
-		r.encodedOrigin, r.encodedMetadata = c.Origin, w.out
+		r.encodedOrigin = c.Origin
+		r.encodedMetadata = w.out
 	}
-	w.out, w.charged = r.scratch[:0], 0
+	w.out = r.scratch[:0]
+	w.charged = 0
 	w.event(&c.Event)
 	if len(w.out) <= usualEventBytes {
-		r.scratch, w.out = w.out, slices.Clone(w.out)
+		r.scratch = w.out
+		w.out = slices.Clone(w.out)
 	} else {
 		r.scratch = nil
 	}
@@ -84,7 +88,8 @@ func (w *jsonWriter) event(e *graph.Event) {
 	w.state(e.Entity, e.After)
 	w.write(`,"before":`)
 	w.state(e.Entity, e.Before)
-	if w.write("}"); e.Entity == graph.RelationshipEntity {
+	w.write("}")
+	if e.Entity == graph.RelationshipEntity {
 		w.write(`,"type":`)
 		w.value(value.String(e.Subject.Names[0]))
 	}
@@ -141,7 +146,8 @@ func (w *jsonWriter) state(entity graph.EntityKind, s *graph.EventState) {
 		w.write("null")
 		return
 	}
-	if w.write("{"); entity == graph.NodeEntity {
+	w.write("{")
+	if entity == graph.NodeEntity {
 		w.write(`"labels":`)
 		w.texts(s.Labels)
 		w.write(",")
@@ -154,7 +160,8 @@ func (w *jsonWriter) state(entity graph.EntityKind, s *graph.EventState) {
 func (w *jsonWriter) properties(list []graph.EventProperty) {
 	w.write("{")
 	for i := 0; i < len(list) && w.err == nil; i++ {
-		if w.name(i, list[i].Name); list[i].Items() > partItems {
+		w.name(i, list[i].Name)
+		if list[i].Items() > partItems {
 			w.longList(list[i])
 		} else {
 			w.property(list[i])
@@ -177,10 +184,12 @@ func (w *jsonWriter) longList(p graph.EventProperty) {
 	opener := byte('[')
 	for part := range p.Parts(partItems) {
 		from := len(w.out)
-		if w.property(part); w.err != nil {
+		w.property(part)
+		if w.err != nil {
 			return
 		}
-		w.out[from], opener = opener, ','
+		w.out[from] = opener
+		opener = ','
 		w.out = w.out[:len(w.out)-len("]")]
 	}
 	w.write("]")

@@ -28,7 +28,8 @@ func (r *Reader) List(ctx context.Context, p tenancy.Principal, after string, wa
 		history := sha256.Sum256(fmt.Append(nil, machine.ClusterID(), " ", machine.Epoch(), " ", machine.History().FirstEpoch))
 		mark, known := parsePosition(answer.Next, history[:8])
 		if mark.Index > machine.Applied() { // all data directories were put back from a copy, which begins no new history
-			mark, known = fsm.FeedMark{}, false
+			mark = fsm.FeedMark{}
+			known = false
 		}
 		places := map[[2]string]int{}
 		for more := true; more && len(answer.Databases) < maxListed; {

@@ -77,9 +77,11 @@ func (r *Reader) read(ctx context.Context, request *Request) (none types.ChangeP
 	p, gate := request.Principal, r.config.Gate
 	page := &page{Request: request, machine: r.config.Machine, budget: loadBudget{load: request.Load}}
 	request.Load.Describe(tenancy.PermissionDataExport.Name(), p.Binding().Resolve(request.Database))
-	page.Next, page.Events = request.After, []types.Change{}
+	page.Next = request.After
+	page.Events = []types.Change{}
 	page.selectors, err = ParseSelectors(request.Selectors, &page.budget)
-	if request.Load.Yield(); err != nil {
+	request.Load.Yield()
+	if err != nil {
 		return none, err
 	}
 	err = r.follow(ctx, p, tenancy.PermissionDataExport, request.Wait, request.Load, page.fill)
@@ -111,7 +113,9 @@ func (p *page) fill(registry *fsm.Registry) (complete bool, err error) {
 		if complete, err = p.scan(registry); !errors.Is(err, errGap) || p.Next != types.AfterEarliest {
 			break
 		}
-		p.Events, p.bytes = p.Events[:0], 0 // trimming has overtaken the scan, and the reader has no cursor to lose
+		// trimming has overtaken the scan, and the reader has no cursor to lose
+		p.Events = p.Events[:0]
+		p.bytes = 0
 	}
 	return complete, err
 }
@@ -142,7 +146,8 @@ func (p *page) scan(registry *fsm.Registry) (complete bool, err error) {
 		if large, is := errors.AsType[*tooLargeError](err); is && len(p.Events) == 0 {
 			return false, large.refusal()
 		} else if is { // it may fit into an answer of its own
-			p.Next, p.More = FormatCursor(before), true
+			p.Next = FormatCursor(before)
+			p.More = true
 			return true, nil
 		} else if err != nil {
 			return false, err

@@ -53,7 +53,8 @@ func ParseSelectors(list []value.Value, budget Budget) (Selectors, error) {
 	selectors := make(Selectors, len(list))
 	for i, item := range list {
 		p := selectorParser{budget: budget, refused: budget.Charge(selectorBytes)}
-		if p.parse(item); p.refused != nil {
+		p.parse(item)
+		if p.refused != nil {
 			return nil, p.refused
 		}
 		if p.fault != "" {

@@ -103,7 +103,8 @@ func (s *Scanner) Next() (*Change, error) {
 		return nil, err
 	}
 	if write := number - head.Back; origin != nil {
-		s.origin, s.write = origin, write
+		s.origin = origin
+		s.write = write
 	} else if s.write != write {
 		if err := s.readOrigin(write); err != nil {
 			return nil, err
@@ -131,8 +132,10 @@ func (s *Scanner) pieces() (first graph.EventHead, encoded []byte, err error) {
 		if err := s.event.Charge(recordCopies * len(record.Record)); err != nil {
 			return first, nil, err
 		}
-		if more = record.Head().More; piece == 0 {
-			first, encoded = record.Head(), record.Piece()
+		more = record.Head().More
+		if piece == 0 {
+			first = record.Head()
+			encoded = record.Piece()
 		} else {
 			encoded = append(encoded, record.Piece()...)
 		}
@@ -152,7 +155,8 @@ func (s *Scanner) readOrigin(write uint64) error {
 	}
 	first, err := s.Scan(records[0].At, &s.event).Next()
 	if err == nil {
-		s.origin, s.write = first.Origin, write
+		s.origin = first.Origin
+		s.write = write
 	}
 	return err
 }

@@ -27,7 +27,8 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 	machine, gate := r.config.Machine, r.config.Gate
 	next, stop := machine.Feed().Watch(p.Tenant())
 	defer stop()
-	changed, timer := next(), time.NewTimer(wait.For)
+	changed := next()
+	timer := time.NewTimer(wait.For)
 	defer timer.Stop()
 	catchingUp, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	registry, err := gate.Registry(catchingUp, p, function)
@@ -62,7 +63,8 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 		if err := cmp.Or(load.Settle(), load.Stopped()); err != nil || !woken {
 			return err
 		}
-		changed, registry = next(), machine.Registry()
+		changed = next()
+		registry = machine.Registry()
 		if residence, _ := registry.Residence(p.Tenant()); !p.Tenant().IsZero() && residence.Phase != tenancy.PhaseGone && !residence.Phase.Serves() {
 			return nil
 		}
@@ -93,7 +95,8 @@ func (w *waiters) enter() <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.timer == nil {
-		w.timer, w.ended = time.AfterFunc(checkEvery, w.check), make(chan struct{})
+		w.timer = time.AfterFunc(checkEvery, w.check)
+		w.ended = make(chan struct{})
 	} else if w.count == 0 {
 		w.timer.Reset(checkEvery)
 	}
@@ -104,7 +107,8 @@ func (w *waiters) enter() <-chan struct{} {
 func (w *waiters) leave() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.count--; w.count == 0 {
+	w.count--
+	if w.count == 0 {
 		w.timer.Stop()
 	}
 }

@@ -251,7 +251,8 @@ func (c *Command) resolveNames(p tenancy.Principal) error {
 	if err := p.Binding().CheckDatabase(c.Name); err != nil || c.CopyOf == "" {
 		return err
 	}
-	if c.CopyOf = tenancy.CanonicalDatabase(c.CopyOf); c.CopyOf == c.Name {
+	c.CopyOf = tenancy.CanonicalDatabase(c.CopyOf)
+	if c.CopyOf == c.Name {
 		return apierror.New(apierror.BadRequest, "The database %q cannot be a copy of itself", c.Name)
 	}
 	return p.Binding().CheckDatabase(c.CopyOf)

@@ -48,7 +48,8 @@ type copying struct {
 
 func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order copyOrder) (Outcome, uint64, error) {
 	c := &copying{Config: &a.config, order: order, principal: p, term: a.config.Leader.Term()}
-	if c.lease = newLease(order.Call); order.Replaces != nil && a.pulse.tick() {
+	c.lease = newLease(order.Call)
+	if order.Replaces != nil && a.pulse.tick() {
 		return Outcome{}, 0, errHung
 	}
 	if order.Origin != c.Node.Self().ID { // so that every node lists it
@@ -171,7 +172,8 @@ func (c *copying) command(ctx context.Context, build func(command.Header) comman
 }
 
 func (c *copying) prepare(ctx context.Context) error {
-	tenant, meta := c.principal.Tenant(), c.source.Meta()
+	tenant := c.principal.Tenant()
+	meta := c.source.Meta()
 	if err := c.Machine.Residency().CheckRoomForCopy(tenant, c.order.Source); err != nil {
 		return err
 	}
@@ -179,7 +181,8 @@ func (c *copying) prepare(ctx context.Context) error {
 		return &command.PrepareCopy{Header: h, Tenant: tenant, Name: c.order.Name, Size: command.Size{Nodes: meta.Nodes, Relationships: meta.Relationships, Bytes: meta.Bytes}}
 	}))
 	if err == nil {
-		c.set, c.target = set.ID, fsm.Place{Tenant: tenant, Database: set.Members[0].Number}
+		c.set = set.ID
+		c.target = fsm.Place{Tenant: tenant, Database: set.Members[0].Number}
 	}
 	return err
 }

@@ -19,7 +19,8 @@ type Info struct {
 
 // List describes the databases that a principal may see, by name. Errors are *apierror.Error.
 func (a *Admin) List(registry *fsm.Registry, p tenancy.Principal) ([]Info, error) {
-	visible, clusterPaused := admission.DatabasesFor(registry, p), a.config.Machine.Expiries().ClusterPause() != fsm.ClusterRuns
+	visible := admission.DatabasesFor(registry, p)
+	clusterPaused := a.config.Machine.Expiries().ClusterPause() != fsm.ClusterRuns
 	list := make([]Info, 0, len(visible))
 	for _, d := range visible {
 		meta, err := a.config.Machine.Meta(p.Tenant(), d.Number)

@@ -24,7 +24,8 @@ const (
 // cold returns the databases that are due and not in memory, so that each tenant's first one precedes any tenant's second one, and so on.
 func (l *leading) cold() []fsm.DueDatabase {
 	due := slices.DeleteFunc(l.due(), func(d fsm.DueDatabase) bool { return l.resident(d.Place) || isMoving(l.config.Machine, d.Tenant) })
-	counts, rounds := map[tenancy.ID]int{}, map[fsm.Place]int{}
+	counts := map[tenancy.ID]int{}
+	rounds := map[fsm.Place]int{}
 	for _, d := range due {
 		rounds[d.Place] = counts[d.Tenant]
 		counts[d.Tenant]++

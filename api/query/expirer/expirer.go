@@ -115,7 +115,8 @@ func (l *leading) start(ctx context.Context, at fsm.Place) (ended chan struct{})
 func (l *leading) setActive(at fsm.Place, active bool) (was bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if was = l.active[at]; active {
+	was = l.active[at]
+	if active {
 		l.active[at] = true
 	} else {
 		delete(l.active, at)

@@ -55,11 +55,13 @@ func (e *Expirer) Figures() Figures { return Measure(e.config.Machine, e.config.
 
 // Measure returns the figures as a node has applied them. It loads nothing.
 func Measure(machine *fsm.StateMachine, node *raft.Node) Figures {
-	x, nowMs := machine.Expiries(), NowMs(machine, node)
+	x := machine.Expiries()
+	nowMs := NowMs(machine, node)
 	f := Figures{Databases: x.Count(), Paused: x.Paused(), Cluster: x.ClusterPause()}
 	if due := x.Due(nowMs); len(due) > 0 {
 		const maxOverdueMs = 100 * 366 * 24 * 60 * 60 * 1000 // fits a time.Duration
-		f.Oldest, f.Overdue = due[0].Place, time.Duration(min(nowMs-due[0].DueMs, maxOverdueMs))*time.Millisecond
+		f.Oldest = due[0].Place
+		f.Overdue = time.Duration(min(nowMs-due[0].DueMs, maxOverdueMs)) * time.Millisecond
 	}
 	return f
 }

@@ -75,9 +75,11 @@ func (l *leading) run(ctx context.Context, at fsm.Place) {
 		}
 		deleted, took, err := l.deleteBatch(ctx, at, next, turn)
 		locked := errors.Is(err, errLocked)
-		total.Nodes, total.Relationships = total.Nodes+deleted.Nodes, total.Relationships+deleted.Relationships
+		total.Nodes += deleted.Nodes
+		total.Relationships += deleted.Relationships
 		meta, _ := l.config.Machine.Meta(at.Tenant, at.Database) // a database that is gone has nothing due
-		if more = next.advance(deleted, err) && meta.Expiry.DueMs != 0 && meta.Expiry.DueMs <= next.cutoffMs; more && !locked {
+		more = next.advance(deleted, err) && meta.Expiry.DueMs != 0 && meta.Expiry.DueMs <= next.cutoffMs
+		if more && !locked {
 			turn.extend(maxPause)
 			leader.Sleep(ctx, min(pauseFactor*took, maxPause))
 		}
@@ -108,7 +110,8 @@ func (l *leading) deleteBatch(ctx context.Context, at fsm.Place, s selection, tu
 	job.Origin = func() graph.EventOrigin { return graph.EventOrigin{Connection: Function} }
 	job.Draft = func(on *graph.Graph, draft *graph.Draft) (none cypher.Summary, err error) {
 		turn.extend(maxBatchTime)
-		deleted, began = graph.Expired{}, time.Now()
+		deleted = graph.Expired{}
+		began = time.Now()
 		nowMs := min(s.cutoffMs, NowMs(machine, l.config.Node))
 		if on.Meta().Expiry.Pause == graph.ExpiryRuns && machine.Expiries().ClusterPause() == fsm.ClusterRuns && !isMoving(machine, at.Tenant) {
 			deleted, err = graph.DeleteExpired(draft, nowMs, s.limit, s.skipped)

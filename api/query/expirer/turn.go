@@ -63,7 +63,8 @@ func (s *turns) count(id tenancy.ID, more int) *tenantTurns {
 		own = &tenantTurns{first: make(chan struct{}, 1)}
 		s.tenants[id] = own
 	}
-	if own.users += more; own.users == 0 {
+	own.users += more
+	if own.users == 0 {
 		delete(s.tenants, id)
 	}
 	return own

@@ -149,7 +149,8 @@ func (u *unpacker) takeItem(kind byte, body []byte) (end []byte, done bool, err 
 		return nil, false, nil
 	}
 	if u.parts != nil && kind != itemFailure { // a failure replaces an incomplete item
-		body, u.parts = append(u.parts, body...), nil
+		body = append(u.parts, body...)
+		u.parts = nil
 	}
 	switch kind {
 	case itemColumns:

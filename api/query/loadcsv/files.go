@@ -187,7 +187,8 @@ func (f *Files) copy(parent context.Context, url string, fill func(context.Conte
 // withStagingTimeout returns a context that ends with its parent, or when the statement has used up load_csv.timeout. It does
 // not inherit the parent's deadline, because the query's clock may be paused during staging.
 func (f *Files) withStagingTimeout(parent context.Context) (context.Context, func()) {
-	most, began := f.store.staging.Timeout(), time.Now()
+	most := f.store.staging.Timeout()
+	began := time.Now()
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(parent))
 	stop := context.AfterFunc(parent, func() { cancel(context.Cause(parent)) })
 	timer := time.AfterFunc(most-f.waited, func() {

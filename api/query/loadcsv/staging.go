@@ -79,7 +79,8 @@ type CheckDisk func(heldBytes int64) error
 
 // newStaging returns a store.
 func newStaging(settings Settings, checkDisk CheckDisk) (*Staging, error) {
-	settings.MaxBytes, settings.Timeout = cmp.Or(settings.MaxBytes, DefaultMaxBytes), cmp.Or(settings.Timeout, DefaultTimeout)
+	settings.MaxBytes = cmp.Or(settings.MaxBytes, DefaultMaxBytes)
+	settings.Timeout = cmp.Or(settings.Timeout, DefaultTimeout)
 	s := &Staging{
 		settings: settings, checkDisk: checkDisk, held: map[tenancy.ID]int64{},
 		resolve: net.DefaultResolver.LookupNetIP, dial: (&net.Dialer{Timeout: dialTimeout}).DialContext,
@@ -143,7 +144,9 @@ func stagedCopy(ctx context.Context, w io.Writer, r io.Reader, broken func(error
 // stagingFailure returns the error for a file that cannot be loaded. It shows the URL without its credentials and its query.
 func stagingFailure(address, reason, hint string) *apierror.Error {
 	if u, err := url.Parse(address); err == nil {
-		u.User, u.RawQuery, u.Fragment = nil, "", ""
+		u.User = nil
+		u.RawQuery = ""
+		u.Fragment = ""
 		address = u.String()
 	} else {
 		address, _, _ = strings.Cut(address[strings.LastIndex(address, "@")+1:], "?")
@@ -181,7 +184,8 @@ func (s *Staging) release(tenant tenancy.ID, bytes int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.total -= bytes
-	if s.held[tenant] -= bytes; s.held[tenant] == 0 {
+	s.held[tenant] -= bytes
+	if s.held[tenant] == 0 {
 		delete(s.held, tenant)
 	}
 }

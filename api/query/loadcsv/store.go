@@ -60,7 +60,8 @@ type Origin struct{ Node, Token string }
 // Its size is charged as reads or as writes, and added to charge, which may be nil.
 func (s *Store) Offer(p tenancy.Principal, writes bool, charge *admission.Charge) *Files {
 	f := s.newFiles(p, Origin{Node: s.node.Self().ID, Token: rand.Text()})
-	f.writes, f.charge = writes, charge
+	f.writes = writes
+	f.charge = charge
 	s.offered.Store(f.origin.Token, f)
 	return f
 }

@@ -182,14 +182,16 @@ func (c *call) attempt(ctx context.Context, record *migration.Record) (expected 
 	if err = c.Load.Hold(); err == nil {
 		plan, err = record.Plan(c.scripts, c.Options)
 	}
-	if c.Load.Yield(); err != nil {
+	c.Load.Yield()
+	if err != nil {
 		return nil, err
 	}
 	c.planned = true
 	c.report.Pending = []string{}
 	c.report.Remaining = 0
 	for _, missing := range plan.Missing {
-		c.report.Pending, c.report.Remaining = append(c.report.Pending, missing.Name), c.report.Remaining+len(missing.Statements)-missing.Applied
+		c.report.Pending = append(c.report.Pending, missing.Name)
+		c.report.Remaining = c.report.Remaining + len(missing.Statements) - missing.Applied
 	}
 	if c.Baseline == "" {
 		if err := c.check(plan); err != nil {
@@ -216,7 +218,8 @@ func (c *call) count(work *migration.Work) {
 		c.report.Remaining--
 	}
 	if s := work.Script; s != nil && (work.Statement == nil || work.Statement == &s.Statements[len(s.Statements)-1]) {
-		c.report.Applied, c.report.Pending = append(c.report.Applied, s.Name), c.report.Pending[1:]
+		c.report.Applied = append(c.report.Applied, s.Name)
+		c.report.Pending = c.report.Pending[1:]
 	}
 }
 
@@ -240,13 +243,16 @@ func (c *call) write(ctx context.Context, work *migration.Work) (err error) {
 		}
 		summary, err = c.config.Query(ctx, in, result)
 	}
-	if c.warn(summary); err == nil && !hasStep {
+	c.warn(summary)
+	if err == nil && !hasStep {
 		in := c.input(migration.DeleteMarkers, nil)
-		in.Function, in.Migration = tenancy.PermissionSchemaWrite, &work.Step
+		in.Function = tenancy.PermissionSchemaWrite
+		in.Migration = &work.Step
 		_, err = c.config.Query(ctx, in, &rows{call: c})
 	}
 	if err == nil && work.Statement != nil && c.Unordered {
-		result.Line, result.Stats = work.Statement.Line, types.QueryStats(summary.Stats)
+		result.Line = work.Statement.Line
+		result.Stats = types.QueryStats(summary.Stats)
 		c.report.Results = append(c.report.Results, result.MigrationResult)
 	}
 	return err
@@ -282,7 +288,8 @@ func (c *call) warn(summary statement.Summary) {
 
 // admit waits for the tenant's rate, and charges a write. The first statement has the admission of the call.
 func (c *call) admit(ctx context.Context) error {
-	if c.statements++; c.statements > 1 {
+	c.statements++
+	if c.statements > 1 {
 		err := c.config.Gate.RateInTurn(c.Principal, ledger.TurnAlone, func() (context.Context, context.CancelFunc) {
 			ctx, cancel := context.WithTimeout(ctx, ratePatience)
 			c.Load.Waits(cancel)
@@ -345,7 +352,8 @@ func (r *rows) Columns(names []string) error {
 func (r *rows) Row(encoded []byte) error {
 	if c := r.call; c.Unordered {
 		c.resultBytes += len(encoded)
-		if r.RowsOmitted = r.RowsOmitted || c.resultBytes > maxResultBytes || c.Load.Grow(int64(len(encoded))) != nil; !r.RowsOmitted {
+		r.RowsOmitted = r.RowsOmitted || c.resultBytes > maxResultBytes || c.Load.Grow(int64(len(encoded))) != nil
+		if !r.RowsOmitted {
 			r.Rows = append(r.Rows, slices.Clone(encoded))
 		}
 	}

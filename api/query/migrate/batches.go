@@ -90,7 +90,8 @@ func (c *call) writeBatches(ctx context.Context, work *migration.Work, b *batche
 		done = min(from+b.size, len(ids))
 		var step *migration.Step
 		step, err = work.Batch(b.parameters, ids, done, c.Load.Pace)
-		if c.Load.Yield(); err != nil {
+		c.Load.Yield()
+		if err != nil {
 			break
 		}
 		var summary statement.Summary
@@ -138,7 +139,8 @@ func (c *call) decideUnmatched(ctx context.Context, work *migration.Work, b *bat
 	if err != nil {
 		return nil, err
 	}
-	if skipped = without(remaining, matching); work.Script.Unmatched == migration.SkipUnmatched {
+	skipped = without(remaining, matching)
+	if work.Script.Unmatched == migration.SkipUnmatched {
 		return skipped, nil
 	}
 	for some := range slices.Chunk(skipped, maxBatchSize) {
@@ -198,7 +200,8 @@ func (c *call) runPart(ctx context.Context, in statement.Input, sink statement.S
 		return summary, nil
 	}
 	explained := *c.config.Gate.Explain(err)
-	explained.Detail, explained.Position = explained.Reason(), nil
+	explained.Detail = explained.Reason()
+	explained.Position = nil
 	return summary, &explained
 }
 

@@ -31,13 +31,15 @@ func (r *Run) StageFiles(ctx context.Context, inTransaction bool) error {
 	if files == nil {
 		return nil
 	}
-	ahead, options := loadcsv.Source{Files: files}, r.Options
+	ahead := loadcsv.Source{Files: files}
+	options := r.Options
 	ownClock := r.limit != nil && r.limit.Name == apierror.LimitQueryMs && (inTransaction || !r.Input.Forwarded)
 	if ownClock {
 		ahead.Pause = r.Running.Pause
 	}
 	var err error
-	if ahead.Wait(func() { err = files.Receive(ctx, r.Input.Uploads) }); err != nil {
+	ahead.Wait(func() { err = files.Receive(ctx, r.Input.Uploads) })
+	if err != nil {
 		return err
 	}
 	options.Files = ahead

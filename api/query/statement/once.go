@@ -42,7 +42,9 @@ func Once(ctx context.Context, records *idempotency.Records, request Request, si
 	}
 	recorder := &resultRecorder{sink: sink}
 	summary, err := run(ctx, request, recorder)
-	recorder.result.Summary, recorder.result.Files, recorder.result.FileBytes = summary, files.hash.Sum(nil), files.bytes
+	recorder.result.Summary = summary
+	recorder.result.Files = files.hash.Sum(nil)
+	recorder.result.FileBytes = files.bytes
 	claim.End(ctx, recorder.encode(), err)
 	return summary, cmp.Or(err, recorder.sinkErr)
 }
@@ -106,7 +108,8 @@ func (r *resultRecorder) Columns(names []string) error {
 
 // Row implements Sink.
 func (r *resultRecorder) Row(encoded []byte) error {
-	if r.bytes += len(encoded); r.bytes <= idempotency.MaxResponseBytes {
+	r.bytes += len(encoded)
+	if r.bytes <= idempotency.MaxResponseBytes {
 		r.result.Rows = append(r.result.Rows, bytes.Clone(encoded))
 	}
 	if r.sinkErr == nil {
@@ -119,7 +122,8 @@ func (r *resultRecorder) encode() []byte {
 	r.result.Summary.Plan = nil
 	encoded, _ := peer.Marshal(&r.result) // nodes send each other the same types
 	if max(r.bytes, len(encoded)) > idempotency.MaxResponseBytes {
-		r.result.Rows, r.result.RowsLost = nil, true
+		r.result.Rows = nil
+		r.result.RowsLost = true
 		encoded, _ = peer.Marshal(&r.result)
 	}
 	return encoded

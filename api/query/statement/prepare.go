@@ -87,7 +87,8 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	if request.Database, err = pr.route(request.Request, query); err != nil {
 		return nil, nil, err
 	}
-	r.Query, r.Input.Database = query, request.Database
+	r.Query = query
+	r.Input.Database = request.Database
 	if err := pr.checkFormat(request.Format); err != nil {
 		return nil, nil, err
 	}
@@ -103,7 +104,8 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	r.Database, err = pr.FindDatabase(ctx, request.Request)
 	// A bound key may create its own first database, and the first try of a request with a key may have dropped it.
 	homeless := (request.Database == "" || request.IdempotencyKey != "") && query.Kind() == cypher.KindDatabase && admission.IsNotFound(err)
-	if r.System = homeless || IsSystem(request.Principal.Binding().Resolve(request.Database), err); err != nil && !r.System {
+	r.System = homeless || IsSystem(request.Principal.Binding().Resolve(request.Database), err)
+	if err != nil && !r.System {
 		return nil, nil, err
 	}
 	if err := pr.checkDatabaseID(r); err != nil {
@@ -158,7 +160,8 @@ func (pr *Preparer) PrepareImported(step *Run, text string, parameters *value.Ma
 	if err != nil {
 		return nil, err
 	}
-	switch database = principal.Binding().Resolve(database); {
+	database = principal.Binding().Resolve(database)
+	switch {
 	case query.Kind() == cypher.KindDatabase:
 		return nil, apierror.New(apierror.BadRequest, "CREATE DATABASE, ALTER DATABASE and DROP DATABASE cannot run in a step of an import")
 	case query.InTransactions():
@@ -197,16 +200,19 @@ const importStepQuery = "CREATE ()"
 func (pr *Preparer) begin(ctx context.Context, r *Run, limit running.TimeLimit) (context.Context, error) {
 	spec := r.Spec()
 	spec.Text = r.Input.Query
-	spec.Limit, spec.Load = limit, r.Input.Load
+	spec.Limit = limit
+	spec.Load = r.Input.Load
 	spec.Shape = r
-	spec.RequestID, spec.TraceID = r.Input.RequestID, r.Input.TraceID
+	spec.RequestID = r.Input.RequestID
+	spec.TraceID = r.Input.TraceID
 	spec.Fingerprint = func() string { return pr.activity.Fingerprint(r.Input.Principal.Tenant(), r.Input.Query) }
 	defer phase.Begin(ctx, phase.Slot).End()
 	ctx, query, err := pr.running.Begin(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
-	r.Running, r.Options.Pacer = query, query
+	r.Running = query
+	r.Options.Pacer = query
 	return ctx, nil
 }
 

@@ -100,7 +100,8 @@ func (c *Projections) sweep() {
 	c.removeIf(func(place fsm.Place, e *entry) bool {
 		return now.Sub(e.used) > MaxProjectionIdle || !c.config.Exists(place)
 	})
-	if c.sweeping = len(c.tenants) > 0; c.sweeping {
+	c.sweeping = len(c.tenants) > 0
+	if c.sweeping {
 		time.AfterFunc(SweepEvery, c.sweep)
 	}
 }
@@ -124,13 +125,16 @@ func (c *Projections) find(tenant tenancy.ID, k key) *entry {
 }
 
 func (c *Projections) remove(tenant tenancy.ID, k key) {
-	e, h := c.find(tenant, k), c.tenants[tenant]
+	e := c.find(tenant, k)
+	h := c.tenants[tenant]
 	if e == nil {
 		return
 	}
 	e.memory.Set(0)
-	h.bytes, c.bytes = h.bytes-e.bytes, c.bytes-e.bytes
-	if delete(h.entries, k); len(h.entries) == 0 {
+	h.bytes -= e.bytes
+	c.bytes -= e.bytes
+	delete(h.entries, k)
+	if len(h.entries) == 0 {
 		delete(c.tenants, tenant)
 	}
 }
@@ -160,8 +164,13 @@ func (c *Projections) put(tenant tenancy.ID, k key, p fn.Projection, limit int64
 	if err := e.memory.Reserve(e.bytes + more); err != nil {
 		return err
 	}
-	e.projection, e.bytes, e.used = p, e.bytes+more, time.Now()
-	h.entries[k], h.bytes, c.tenants[tenant], c.bytes = e, h.bytes+more, h, c.bytes+more
+	e.projection = p
+	e.bytes += more
+	e.used = time.Now()
+	h.entries[k] = e
+	h.bytes += more
+	c.tenants[tenant] = h
+	c.bytes += more
 	if !c.sweeping {
 		c.sweeping = true
 		time.AfterFunc(SweepEvery, c.sweep)

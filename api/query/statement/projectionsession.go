@@ -69,9 +69,11 @@ func (s *ProjectionSession) Update(name string, change func(fn.Projection) (fn.P
 	}
 	at := slices.IndexFunc(s.undo, func(u update) bool { return u.key == k })
 	if at < 0 {
-		at, s.undo = len(s.undo), append(s.undo, update{key: k, before: before})
+		at = len(s.undo)
+		s.undo = append(s.undo, update{key: k, before: before})
 	}
-	if s.undo[at].after = after; after == nil && s.undo[at].before == nil {
+	s.undo[at].after = after
+	if after == nil && s.undo[at].before == nil {
 		s.undo = slices.Delete(s.undo, at, at+1)
 	}
 	return nil

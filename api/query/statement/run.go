@@ -111,7 +111,9 @@ func (r *Run) followName() error {
 
 // UseDatabase makes the run use another database of the same name.
 func (r *Run) UseDatabase(database fsm.Database) {
-	r.Database, r.server.database, r.projections.Place.Database = database, database, database.Number
+	r.Database = database
+	r.server.database = database
+	r.projections.Place.Database = database.Number
 }
 
 // NeedsLeader reports whether a read must run on the leader, which has the projections. A caller with a data role has none.

@@ -106,13 +106,15 @@ func (s *serverInfo) Metadata() *value.Map { return s.metadata }
 
 // SetMetadata serves tx.setMetaData.
 func (s *serverInfo) SetMetadata(metadata *value.Map) {
-	s.metadata, s.replaced = metadata, true
+	s.metadata = metadata
+	s.replaced = true
 	s.running.SetMetadata(metadata)
 }
 
 // Running implements fn.Server.
 func (s *serverInfo) Running() []fn.RunningQuery {
-	list, user := s.preparer.activity.OfKey(s.ctx, s.principal), s.User()
+	list := s.preparer.activity.OfKey(s.ctx, s.principal)
+	user := s.User()
 	for i := range list {
 		list[i].User = user
 	}

@@ -94,7 +94,8 @@ func (r *RowSink) Row(g *graph.Graph, row []value.Value) error {
 	if err != nil {
 		return err
 	}
-	if r.bytes += len(encoded) - start; r.bytes > bufferedBytes && r.charged != nil {
+	r.bytes += len(encoded) - start
+	if r.bytes > bufferedBytes && r.charged != nil {
 		r.charged.Running.PinVersion(r.charged.server.preparer.views.Version(r.charged.Input.Principal, r.charged.Place(), g))
 		r.charged = nil
 	}

@@ -22,7 +22,10 @@ func (r *Run) Count(summary *Summary, err error) {
 		return
 	}
 	s := &r.sample
-	if s.Figures.Count, s.Figures.Rows, s.Planned = 1, summary.Rows, err == nil; err != nil {
+	s.Figures.Count = 1
+	s.Figures.Rows = summary.Rows
+	s.Planned = err == nil
+	if err != nil {
 		s.Figures.Failures = 1
 	}
 	for i := 0; i < len(summary.Notifications) && s.MissingIndex == ""; i++ {
@@ -34,14 +37,18 @@ func (r *Run) Count(summary *Summary, err error) {
 func (r *Run) record() {
 	s, now := &r.sample, time.Now()
 	began, processor, memory := r.Running.Cost()
-	s.Figures.ProcessorNs, s.Figures.MaxMemoryBytes, s.Figures.Compile = uint64(processor), uint64(memory), activity.TimingOf(r.Query.TakeCompileTime())
+	s.Figures.ProcessorNs = uint64(processor)
+	s.Figures.MaxMemoryBytes = uint64(memory)
+	s.Figures.Compile = activity.TimingOf(r.Query.TakeCompileTime())
 	if r.System || r.Input.IsImportStep() || s.Figures == (activity.Figures{}) {
 		return
 	}
 	if s.Figures.Count > 0 {
 		s.Figures.Execution = activity.TimingOf(now.Sub(began))
 	}
-	s.Tenant, s.Database, s.Shape = r.Input.Principal.Tenant(), r.Database.Number, r.Query.Shape()
+	s.Tenant = r.Input.Principal.Tenant()
+	s.Database = r.Database.Number
+	s.Shape = r.Query.Shape()
 	r.server.preparer.activity.Statistics().Add(s, now)
 }
 

@@ -53,7 +53,9 @@ type drainingSink struct {
 // Columns implements Sink.
 func (s *drainingSink) Columns(names []string) error {
 	if s.stoppable && len(names) >= 3 && names[0] == announcementMark {
-		s.id, s.bookmark, names = names[1], names[2], names[3:]
+		s.id = names[1]
+		s.bookmark = names[2]
+		names = names[3:]
 	}
 	return s.Sink.Columns(names)
 }

@@ -33,7 +33,9 @@ type client struct {
 func (c *client) send(ctx context.Context, node string, step TxHop, p tenancy.Principal, sink statement.Sink, load *running.Load) (stepResponse, error) {
 	ctx, onLeader := phase.Enter(ctx, phase.Leader)
 	defer onLeader.End()
-	step.KeyID, step.AuthVersion, step.More.Span = p.KeyID(), p.AuthVersion(), lifecycle.TraceParentOf(ctx)
+	step.KeyID = p.KeyID()
+	step.AuthVersion = p.AuthVersion()
+	step.More.Span = lifecycle.TraceParentOf(ctx)
 	request, err := peer.Marshal(&step)
 	if err != nil {
 		return stepResponse{}, fmt.Errorf("encode a transaction step: %w", err)
@@ -154,12 +156,17 @@ func (c *client) runFirst(ctx context.Context, node string, term uint64, first f
 	if err != nil {
 		return stepResponse{}, err
 	}
-	step.Step, step.Term, step.Spec = StepFirst, term, first.start.TxSpec
-	step.More.BeganNs, step.More.Reads, step.More.ReadCommitted = first.start.at.UnixNano(), first.reads, first.start.readCommitted
+	step.Step = StepFirst
+	step.Term = term
+	step.Spec = first.start.TxSpec
+	step.More.BeganNs = first.start.at.UnixNano()
+	step.More.Reads = first.reads
+	step.More.ReadCommitted = first.start.readCommitted
 	for _, read := range first.reads {
 		step.More.Bases = append(step.More.Bases, read.Basis)
 	}
-	step.More.Stoppable, step.More.Claim = first.stoppable, uint64(first.from.claim)
+	step.More.Stoppable = first.stoppable
+	step.More.Claim = uint64(first.from.claim)
 	step.More.ReadFrom = first.readFrom
 	draining := &drainingSink{Sink: sink, stoppable: first.stoppable}
 	guarded := &forward.GuardedSink{Sink: draining}

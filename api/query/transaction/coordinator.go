@@ -157,7 +157,8 @@ func (c *Coordinator) Cypher(ctx context.Context, id string, request statement.R
 
 // runCharged charges a statement, receives its uploads, calls run, and records the usage. Errors are *apierror.Error.
 func (c *Coordinator) runCharged(ctx context.Context, given statement.Request, query *cypher.Query, run func(statement.Input) (statement.Summary, error)) (statement.Summary, error) {
-	request, started := statement.Input{Request: given}, time.Now()
+	request := statement.Input{Request: given}
+	started := time.Now()
 	if err := c.preparer.AttachFiles(&request, query); err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)
 	}
@@ -171,11 +172,13 @@ func (c *Coordinator) runCharged(ctx context.Context, given statement.Request, q
 		if err := request.Files.Receive(ctx, request.Uploads); err != nil {
 			return statement.Summary{}, c.explainer.Explain(err)
 		}
-		request.Uploads, request.Since = nil, time.Now()
+		request.Uploads = nil
+		request.Since = time.Now()
 	}
 	summary, err := run(request)
 	if enough := (*statement.EnoughError)(nil); errors.As(err, &enough) && !query.Writes() { // another node served the read, and its summary was not received
-		summary, err = statement.Summary{Node: c.node.Self().Name, Leader: c.leader.Name(), Rows: enough.Rows}, nil
+		summary = statement.Summary{Node: c.node.Self().Name, Leader: c.leader.Name(), Rows: enough.Rows}
+		err = nil
 	}
 	if err != nil {
 		return statement.Summary{}, c.explainer.Explain(err)

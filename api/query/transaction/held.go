@@ -153,7 +153,8 @@ func (t *HeldTx) authorize() (err error) {
 // run executes a statement where the transaction lives, and moves the transaction to the leader first if necessary.
 func (t *HeldTx) run(ctx context.Context, query *cypher.Query, request statement.Input, sink statement.Sink) (statement.Summary, error) {
 	t.writes = t.writes || query.Writes()
-	summary, err := statement.Summary{}, errMoveToLeader
+	summary := statement.Summary{}
+	err := errMoveToLeader
 	if t.onLeader() {
 		summary, err = t.coordinator.route(ctx, t.leaderID, query, request, sink)
 		if errors.Is(err, errStatementLost) { // the statement may be part of the transaction

@@ -81,7 +81,8 @@ func (t *HeldTx) runOutside(ctx context.Context, request statement.Request, sink
 	if err != nil {
 		return summary, err
 	}
-	t.bookmark, t.committed = summary.Bookmark, true
+	t.bookmark = summary.Bookmark
+	t.committed = true
 	if !t.spec.Implicit {
 		summary.Notifications = append(summary.Notifications, committedOutside)
 	}

@@ -52,9 +52,11 @@ var errMoveToLeader = errors.New("this node cannot serve the read")
 
 // hasRoom reports whether another read can be recorded. h may be nil.
 func (h *readPhase) hasRoom(request statement.Input) bool {
-	reads, bytes := 0, readBytes(request)
+	reads := 0
+	bytes := readBytes(request)
 	if h != nil {
-		reads, bytes = len(h.reads), bytes+h.bytes
+		reads = len(h.reads)
+		bytes += h.bytes
 	}
 	return reads < maxReads && bytes <= maxReadsBytes
 }
@@ -92,7 +94,8 @@ func (t *HeldTx) read(ctx context.Context, request statement.Input, sink stateme
 	if recorded {
 		seen := &readResult{RowDigest: *statement.NewRowDigest()}
 		r.Options.Planned = func(basis *cypher.PlanBasis) { seen.basis = basis }
-		result, rows.Digest = seen, &seen.RowDigest
+		result = seen
+		rows.Digest = &seen.RowDigest
 	}
 	summary, err := h.runPrepared(ctx, r, transaction, rows)
 	if err != nil {

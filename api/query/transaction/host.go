@@ -178,7 +178,8 @@ func (h *host) runStatement(ctx context.Context, transaction *tx.Transaction, re
 // transaction that only reads continues on its snapshot. One that writes gets a conflict, so that its client begins again. So does one
 // with a data role: nobody can change the roles of a replaced database.
 func (h *host) stayOnSnapshot(r *statement.Run, transaction *tx.Transaction) error {
-	registry, place := h.machine.Registry(), transaction.Place()
+	registry := h.machine.Registry()
+	place := transaction.Place()
 	old, exists := registry.DatabaseAt(place)
 	switch {
 	case !exists && !registry.Restored(place.Tenant, transaction.Database()):

@@ -84,7 +84,8 @@ func (h *host) runCommit(ctx context.Context, transaction *tx.Transaction, job *
 
 // commitRetryable commits a transaction whose client may have sent the commit before, and may send it again.
 func (h *host) commitRetryable(ctx context.Context, p tenancy.Principal, transaction *tx.Transaction, arrivedMs int64) (TxCommit, error) {
-	id, retry := transaction.ID(), transaction.Committing()
+	id := transaction.ID()
+	retry := transaction.Committing()
 	job, err := h.txs.Commit(transaction, arrivedMs)
 	if err != nil { // it expired while this call waited for the previous step
 		h.txs.Release(transaction)

@@ -112,7 +112,8 @@ func (d *Numbers) ask(ctx context.Context, p tenancy.Principal, q request) (resp
 	r, err := leader.Do(ctx, d.leader, func(term uint64) (response, error) {
 		return d.answer(ctx, term, p, q)
 	}, func(node string, _ uint64) (r response, err error) {
-		switch err = d.leader.Ask(ctx, node, method, &q, &r); {
+		err = d.leader.Ask(ctx, node, method, &q, &r)
+		switch {
 		case err != nil:
 			return r, leader.ErrNotTaken
 		case r.Err != nil:
@@ -188,7 +189,8 @@ func (d *Numbers) resume(n name) (Numbered, error) {
 	}
 	t := e.transaction
 	if t.Left != 0 {
-		if t.Left -= time.Since(e.registered); t.Left == 0 {
+		t.Left -= time.Since(e.registered)
+		if t.Left == 0 {
 			t.Left = -1
 		}
 	}

@@ -68,7 +68,8 @@ func (s *server) dispatch(ctx context.Context, from origin, step TxHop, sink sta
 	}
 	switch step.Step {
 	case StepBegin:
-		step.Spec.Locks, step.Spec.Current = step.More.Locks, step.More.Current
+		step.Spec.Locks = step.More.Locks
+		step.Spec.Current = step.More.Current
 		response.Info, err = s.begin(ctx, p, step)
 		response.More.Locks = response.Info.Locks
 		return response, err

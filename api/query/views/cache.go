@@ -115,7 +115,8 @@ func (c *Cache) nextStep(r request) (step, error) {
 			return step{}, err
 		}
 	}
-	if c.touch(e); e.update == nil {
+	c.touch(e)
+	if e.update == nil {
 		c.beginUpdate(e, r)
 	}
 	return step{wait: e.update.done, update: e.update, attributes: e.attributes}, nil
@@ -155,7 +156,8 @@ func (c *Cache) add(r request) (e *entry, err error) {
 		if e.role, err = r.record.Decode(r.restriction.Role()); err != nil {
 			return nil, err
 		}
-		e.attributes, e.dependants = e.role.Attributes(), map[*entry]struct{}{}
+		e.attributes = e.role.Attributes()
+		e.dependants = map[*entry]struct{}{}
 	} else {
 		if e.ofRole = c.lookUp(r.place, r.restriction.Only(nil)); e.ofRole == nil || !e.ofRole.serves(r) {
 			return nil, errDropped

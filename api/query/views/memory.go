@@ -42,7 +42,8 @@ func bytesBeyond(g, other *graph.Graph) uint64 {
 }
 
 func entitiesBeyond(view, other *graph.View) uint64 {
-	own, others := view.Graph().Meta(), other.Graph().Meta()
+	own := view.Graph().Meta()
+	others := other.Graph().Meta()
 	return own.Nodes + own.Relationships - min(own.Nodes+own.Relationships, others.Nodes+others.Relationships)
 }
 
@@ -56,7 +57,8 @@ func (c *Cache) boundSmallViews(grown *entry) {
 	var small []*entry
 	var bytes uint64
 	for _, e := range grown.database.entries {
-		if bytes += e.bytes(); e.ofRole != nil && e.size.entities <= smallEntities && e != grown && e.update == nil {
+		bytes += e.bytes()
+		if e.ofRole != nil && e.size.entities <= smallEntities && e != grown && e.update == nil {
 			small = append(small, e)
 		}
 	}
@@ -115,7 +117,8 @@ func (c *Cache) sweep() (kept []keptVersions) {
 	defer c.mu.Unlock()
 	residency := c.machine.Residency()
 	for place, d := range c.databases {
-		k, resident := keptVersions{d, map[*graph.Graph]bool{}, 1}, residency.Resident(place.Tenant, place.Database)
+		k := keptVersions{d, map[*graph.Graph]bool{}, 1}
+		resident := residency.Resident(place.Tenant, place.Database)
 		for _, e := range d.entries {
 			if !resident || time.Since(e.used) > MaxIdle && !e.busy() {
 				c.drop(e)
@@ -135,7 +138,9 @@ func (c *Cache) sweep() (kept []keptVersions) {
 
 // chargeOldVersions charges each source with what the next one does not share, so that no page counts twice.
 func (c *Cache) chargeOldVersions(k keptVersions) {
-	d, measured, total := k.database, map[[2]*graph.Graph]uint64{}, uint64(0)
+	d := k.database
+	measured := map[[2]*graph.Graph]uint64{}
+	total := uint64(0)
 	sources := slices.SortedFunc(maps.Keys(k.sources), func(a, b *graph.Graph) int {
 		return cmp.Or(cmp.Compare(a.Stamp().Term, b.Stamp().Term), cmp.Compare(a.Stamp().Sequence, b.Stamp().Sequence))
 	})

@@ -73,10 +73,12 @@ func (c *Cache) pinView(ctx context.Context, p tenancy.Principal, database fsm.D
 		r := request{place: fsm.Place{Tenant: p.Tenant(), Database: database.Number}, database: database.Name, source: pinned.Graph, index: pinned.Index}
 		found, err := c.viewFor(ctx, p.Binding().Restriction(), r)
 		if err == nil {
-			pinned.Graph, pinned.Index = found.view.Graph(), max(pinned.Index, found.index)
+			pinned.Graph = found.view.Graph()
+			pinned.Index = max(pinned.Index, found.index)
 			return pinned, nil
 		}
-		if pinned.Release(); !errors.Is(err, errDropped) {
+		pinned.Release()
+		if !errors.Is(err, errDropped) {
 			return fsm.Pinned{}, err
 		}
 	}
@@ -94,7 +96,10 @@ func (c *Cache) viewFor(ctx context.Context, caller tenancy.Restriction, r reque
 	if err != nil || own == r.restriction {
 		return ofRole, err
 	}
-	r.restriction, r.shared, r.source, r.index = own, ofRole.view, ofRole.view.Source(), ofRole.index
+	r.restriction = own
+	r.shared = ofRole.view
+	r.source = ofRole.view.Source()
+	r.index = ofRole.index
 	found, _, err := c.await(ctx, r)
 	return found, err
 }

@@ -31,7 +31,8 @@ func (c *Cache) recount(d *database, before, after uint64) {
 
 // count is recount for bytes that the machine knows of already.
 func (c *Cache) count(d *database, before, after uint64) {
-	if d.bytes += after - before; d.bytes > d.shareBytes {
+	d.bytes += after - before
+	if d.bytes > d.shareBytes {
 		c.beyondShare[d] = struct{}{}
 	} else {
 		delete(c.beyondShare, d)
@@ -63,7 +64,8 @@ func (c *Cache) reserve(e *entry, more uint64) error {
 func (c *Cache) reserveBeyondShare(e *entry, more uint64) (bool, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	d, most := e.database, uint64(tenancy.MaxLimit)
+	d := e.database
+	most := uint64(tenancy.MaxLimit)
 	if account, exists := c.machine.Registry().Account(d.place.Tenant); exists {
 		most = tenancy.MemoryAllowance(account.Limits, e.latest.Meta().Bytes)
 	}

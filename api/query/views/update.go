@@ -47,7 +47,8 @@ type updater struct {
 // beginUpdate starts the goroutine of an update. The caller holds mu.
 func (c *Cache) beginUpdate(e *entry, r request) {
 	ctx, cancel := context.WithCancelCause(c.alive)
-	e.update, e.latest = &update{cancel: cancel, done: make(chan struct{})}, r.source
+	e.update = &update{cancel: cancel, done: make(chan struct{})}
+	e.latest = r.source
 	e.database.updates++
 	w := &updater{request: r, role: e.role, view: e.current.view, size: e.size}
 	w.reserve = func(more uint64) error { return c.reserve(e, more) }
@@ -87,9 +88,11 @@ func (c *Cache) endUpdate(e *entry, w *updater, err error) {
 		c.drop(e)
 	default:
 		before := e.bytes()
-		e.current, e.size = u.made, w.size
+		e.current = u.made
+		e.size = w.size
 		c.recount(d, before, e.bytes())
-		if c.touch(e); e.bytes() > before {
+		c.touch(e)
+		if e.bytes() > before {
 			c.boundSmallViews(e)
 		}
 	}
@@ -135,7 +138,8 @@ func (w *updater) catchUp() error {
 		bytes = min(bytes, w.size.bytes+bytesBeyond(view.Graph(), before))
 		w.size.entities = entitiesBeyond(view, w.shared)
 	}
-	w.view, w.size.bytes = view, bytes
+	w.view = view
+	w.size.bytes = bytes
 	return nil
 }
 

@@ -58,7 +58,8 @@ func (o *Object) Decode(request any) {
 		case *map[string]any:
 			*target = o.attributes(name)
 		case *types.Limit:
-			if *target = o.limit(name); required && target.IsZero() {
+			*target = o.limit(name)
+			if required && target.IsZero() {
 				o.Refuse(name, "is required")
 			}
 		case *types.Limits:

@@ -25,7 +25,9 @@ func EstimateMemory(data []byte, interrupt func() error) (int64, error) {
 	if len(data) < smallBody {
 		return 0, nil
 	}
-	estimate, strings, interrupted := int64(len(data))+valueBytes, 0, 0
+	estimate := int64(len(data)) + valueBytes
+	strings := 0
+	interrupted := 0
 	for at := 0; at < len(data); {
 		end := min(at+interruptBytes, len(data))
 		quote := bytes.IndexByte(data[at:end], '"')

@@ -11,7 +11,9 @@ import (
 func TimeoutOf(data []byte, interrupt func() error) (time.Duration, error) {
 	const name = `"timeout_ms"`
 	last := bytes.LastIndex(data, []byte(name))
-	timeout, depth, interrupted := time.Duration(0), 0, 0
+	timeout := time.Duration(0)
+	depth := 0
+	interrupted := 0
 	for at := 0; at <= last; {
 		switch data[at] {
 		case '{', '[':
@@ -25,7 +27,8 @@ func TimeoutOf(data []byte, interrupt func() error) (time.Duration, error) {
 			}
 			at = end - 1
 		}
-		if at++; at-interrupted >= interruptBytes {
+		at++
+		if at-interrupted >= interruptBytes {
 			interrupted = at
 			if err := interrupt(); err != nil {
 				return 0, err

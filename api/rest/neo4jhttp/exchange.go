@@ -140,7 +140,8 @@ func (x *Exchange) MayHaveEffect() bool {
 
 // Serve answers the request. Its errors are in the response; it returns one only if the response could not be completed.
 func (x *Exchange) Serve(ctx context.Context, protocol Protocol, step Step) error {
-	x.step, x.Database = step, strings.ToLower(x.Database)
+	x.step = step
+	x.Database = strings.ToLower(x.Database)
 	x.out = output{response: x.Response, load: x.Load, mediaType: mediaJSON}
 	if protocol == Query {
 		x.dialect = &queryDialect{Exchange: x}
@@ -217,7 +218,9 @@ func (x *Exchange) admitNext(ctx context.Context) error {
 		done.Started = x.since
 	}
 	done.Audit()
-	x.since, x.Lifecycle.Permission, x.Lifecycle.Rows = time.Now(), tenancy.PermissionByPlan, -1
+	x.since = time.Now()
+	x.Lifecycle.Permission = tenancy.PermissionByPlan
+	x.Lifecycle.Rows = -1
 	if err := x.Service.AuditTrail().Audited(x.Lifecycle.Permission); err != nil {
 		return err
 	}
@@ -231,7 +234,8 @@ func (x *Exchange) run(ctx context.Context, s clientStatement) error {
 	if err != nil {
 		return err
 	}
-	x.spent, x.charge = x.Cost(), new(admission.Charge)
+	x.spent = x.Cost()
+	x.charge = new(admission.Charge)
 	x.dialect.beginResult(s)
 	summary, err := x.evaluate(ctx, statement.Request{
 		Principal: x.Lifecycle.Principal, OnPlan: x.Lifecycle.OnPlan, Target: &x.Lifecycle.Database, RequestID: x.Lifecycle.ID,

@@ -26,7 +26,9 @@ func negotiate(header http.Header, offered ...string) string {
 	if accept == "" {
 		return offered[0]
 	}
-	best, bestQuality, bestNamed := "", 0.0, true
+	best := ""
+	bestQuality := 0.0
+	bestNamed := true
 	for part := range strings.SplitSeq(accept, ",") {
 		media, parameters, _ := mime.ParseMediaType(part) // a malformed one is not offered
 		quality, err := strconv.ParseFloat(parameters["q"], 64)
@@ -41,7 +43,9 @@ func negotiate(header http.Header, offered ...string) string {
 			media = offered[0]
 		}
 		if quality > bestQuality || quality == bestQuality && named && !bestNamed {
-			best, bestQuality, bestNamed = media, quality, named
+			best = media
+			bestQuality = quality
+			bestNamed = named
 		}
 	}
 	return best

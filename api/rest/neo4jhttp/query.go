@@ -45,17 +45,22 @@ type queryDialect struct {
 }
 
 func (d *queryDialect) read() (in input, err error) {
-	d.out.status, d.format = http.StatusAccepted, answer.QueryPlain
+	d.out.status = http.StatusAccepted
+	d.format = answer.QueryPlain
 	switch accepted := negotiate(d.Request.Header, queryMedia...); accepted {
 	case "":
 		return in, notAcceptable("Results are available as application/json and " + mediaTyped + " only: JSON Lines is not supported")
 	case mediaJSON:
 	default:
-		d.out.mediaType, d.format = accepted, answer.QueryTyped
+		d.out.mediaType = accepted
+		d.format = answer.QueryTyped
 	}
-	s, impersonates := clientStatement{format: d.format}, false
+	s := clientStatement{format: d.format}
+	impersonates := false
 	err = d.fields(func(o *body.Object) {
-		s.text, s.parameters, s.counters = statementText(o), o.Map("parameters"), o.Bool("includeCounters")
+		s.text = statementText(o)
+		s.parameters = o.Map("parameters")
+		s.counters = o.Bool("includeCounters")
 		if s.text == "" && d.step == AutoCommit {
 			o.Refuse("statement", "is required")
 		}
@@ -177,7 +182,8 @@ func (d *queryDialect) fail(f failure) {
 	if d.out.started {
 		return
 	}
-	d.out.buffer, d.hasData = d.out.buffer[:0], false
+	d.out.buffer = d.out.buffer[:0]
+	d.hasData = false
 	switch {
 	case f.status != 0:
 		d.out.status = f.status

@@ -56,11 +56,14 @@ func argumentsOf(p *cypher.PlanNode, format answer.Format) map[string]any {
 
 // flatPlanOf returns a plan of the transactional API, where the arguments of an operator stand among its members.
 func flatPlanOf(p *cypher.PlanNode) map[string]any {
-	operator, children := argumentsOf(p, answer.QueryPlain), []any{}
+	operator := argumentsOf(p, answer.QueryPlain)
+	children := []any{}
 	for _, child := range p.Children {
 		children = append(children, flatPlanOf(child))
 	}
-	operator["operatorType"], operator["identifiers"], operator["children"] = p.Operator, append([]string{}, p.Identifiers...), children
+	operator["operatorType"] = p.Operator
+	operator["identifiers"] = append([]string{}, p.Identifiers...)
+	operator["children"] = children
 	return operator
 }
 
@@ -74,8 +77,13 @@ func planOf(p *cypher.PlanNode, format answer.Format) map[string]any {
 		"operatorType": p.Operator, "arguments": argumentsOf(p, format), "identifiers": append([]string{}, p.Identifiers...), "children": children,
 	}
 	if p.Measured {
-		operator["records"], operator["dbHits"], operator["time"] = p.Rows, p.Hits, p.Time.Nanoseconds()
-		operator["hasPageCacheStats"], operator["pageCacheHits"], operator["pageCacheMisses"], operator["pageCacheHitRatio"] = false, 0, 0, json.Number("0.0")
+		operator["records"] = p.Rows
+		operator["dbHits"] = p.Hits
+		operator["time"] = p.Time.Nanoseconds()
+		operator["hasPageCacheStats"] = false
+		operator["pageCacheHits"] = 0
+		operator["pageCacheMisses"] = 0
+		operator["pageCacheHitRatio"] = json.Number("0.0")
 	}
 	return operator
 }

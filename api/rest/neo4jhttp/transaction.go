@@ -154,7 +154,8 @@ func (x *Exchange) evaluate(ctx context.Context, request statement.Request) (sum
 		t.applied = t.applied || t.held.Committed()
 		return summary, err
 	}
-	request.Database, request.Bookmark = x.Database, t.spec.Bookmark
+	request.Database = x.Database
+	request.Bookmark = t.spec.Bookmark
 	request.Consistency = statement.Strong                                                            // at least as new as any bookmark
 	request.IdempotencyKey, request.Route = x.IdempotencyKey, fmt.Sprint("POST /db ", request.Format) // the record has rows in that format
 	summary, err = x.Service.Cypher(ctx, request, x.dialect)

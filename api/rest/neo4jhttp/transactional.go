@@ -145,7 +145,8 @@ func (d *transactionalDialect) Columns(names []string) error {
 		before = `{"results":[{"columns":`
 	}
 	d.results++
-	d.inResult, d.hasRows = true, false
+	d.inResult = true
+	d.hasRows = false
 	return d.out.write(append(answer.AppendTexts([]byte(before), names), `,"data":[`...))
 }
 

@@ -42,7 +42,8 @@ func (r *typedReader) entries(m *value.Map) (*value.Map, error) {
 	if m.Len() == 0 {
 		return m, nil
 	}
-	keys, values := make([]string, m.Len()), make([]value.Value, m.Len())
+	keys := make([]string, m.Len())
+	values := make([]value.Value, m.Len())
 	for i := range keys {
 		key, typed := m.At(i)
 		v, err := r.value(typed)
@@ -55,12 +56,14 @@ func (r *typedReader) entries(m *value.Map) (*value.Map, error) {
 }
 
 func (r *typedReader) value(typed value.Value) (value.Value, error) {
-	if r.seen++; r.seen%value.LookEvery == 0 {
+	r.seen++
+	if r.seen%value.LookEvery == 0 {
 		if err := r.pace(); err != nil {
 			return value.Null, err
 		}
 	}
-	name, content := member(typed, "$type"), member(typed, "_value")
+	name := member(typed, "$type")
+	content := member(typed, "_value")
 	if name.Kind() != value.KindString {
 		return value.Null, typedFault(`each must be an object with "$type" and "_value"`)
 	}
@@ -163,7 +166,8 @@ func parsePoint(s string) (value.Value, error) {
 	if err != nil || !named || !closed || len(s) > maxPointBytes || strings.TrimSuffix(strings.ReplaceAll(shape, " ", ""), "Z") != "POINT" {
 		return value.Null, errPoint
 	}
-	p, fields := value.Point{SRID: int32(srid)}, strings.Fields(numbers)
+	p := value.Point{SRID: int32(srid)}
+	fields := strings.Fields(numbers)
 	coordinates := []*float64{&p.X, &p.Y}
 	if p.ThreeDimensional() {
 		coordinates = append(coordinates, &p.Z)
@@ -180,7 +184,8 @@ func parsePoint(s string) (value.Value, error) {
 }
 
 func (r *typedReader) vector(content value.Value) (value.Value, error) {
-	name, coordinates := member(content, "coordinatesType"), member(content, "coordinates")
+	name := member(content, "coordinatesType")
+	coordinates := member(content, "coordinates")
 	if name.Kind() != value.KindString || coordinates.Kind() != value.KindList {
 		return value.Null, typedFault(`a Vector needs "coordinatesType" and a list of "coordinates"`)
 	}

@@ -69,7 +69,8 @@ type writer struct {
 func (a API) JSON() ([]byte, error) {
 	w := writer{schemas: schemas{custom: maps.Clone(a.Custom), components: map[string]*Schema{}, owners: map[string]reflect.Type{}}}
 	w.describeProblems(a.Problem)
-	paths, ids := map[string]object{}, map[string]bool{"": true}
+	paths := map[string]object{}
+	ids := map[string]bool{"": true}
 	for _, r := range a.Routes {
 		if ids[r.Operation.id] {
 			w.faults = append(w.faults, fmt.Errorf("%s %s needs a description with an id of its own", r.Method, r.Path))
@@ -125,7 +126,8 @@ func Template(path string) (template string, names []string) {
 
 // describeProblems makes a response for each status of the table of error codes.
 func (w *writer) describeProblems(sample any) {
-	codes, lists := &Schema{Type: "string"}, map[int]string{}
+	codes := &Schema{Type: "string"}
+	lists := map[int]string{}
 	for _, code := range slices.Sorted(slices.Values(apierror.Codes())) {
 		codes.Enum = append(codes.Enum, string(code))
 		lists[code.Traits().Status] += fmt.Sprintf("- `%s`: %s\n", code, code.Traits().Title)

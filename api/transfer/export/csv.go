@@ -72,7 +72,8 @@ func beginCSV(w *walk) (encoder, []byte, error) {
 	columns, positions, err := w.columns(func(_ record.Kind, key string, v value.Value) column { return column{key: key, typ: record.TypeOf(v)} })
 	t := &table{positions: positions}
 	for kind, names := range kindColumns {
-		if t.first[kind] = len(t.cells); w.hasColumnsOf(record.Kind(kind)) {
+		t.first[kind] = len(t.cells)
+		if w.hasColumnsOf(record.Kind(kind)) {
 			t.cells = append(t.cells, names...)
 		}
 	}
@@ -83,18 +84,23 @@ func beginCSV(w *walk) (encoder, []byte, error) {
 	}
 	header := t.appendRow(nil)
 	if err == nil && errors.Is(w.each(func(*item) error { return errFound }), errFound) {
-		header, t.rows = t.quoteID(header), true
+		header = t.quoteID(header)
+		t.rows = true
 	}
 	return t, header, err
 }
 
 func (t *table) item(dst []byte, it *item) []byte {
-	id, own := strconv.FormatUint(it.id, 10), t.cells[t.first[it.kind]:]
-	switch t.cells[t.properties-1] = id; it.kind {
+	id := strconv.FormatUint(it.id, 10)
+	own := t.cells[t.first[it.kind]:]
+	t.cells[t.properties-1] = id
+	switch it.kind {
 	case record.Node:
 		own[0], own[1] = id, record.Defuse(joinLabels(it.names, "", record.Separator))
 	case record.Relationship:
-		own[0], own[1], own[2] = strconv.FormatUint(it.start, 10), strconv.FormatUint(it.end, 10), record.Defuse(it.names[0])
+		own[0] = strconv.FormatUint(it.start, 10)
+		own[1] = strconv.FormatUint(it.end, 10)
+		own[2] = record.Defuse(it.names[0])
 	default:
 		own[0] = it.names[0]
 	}
@@ -119,7 +125,8 @@ func (t *table) end(dst []byte) []byte {
 
 // quoteID puts quotes around the cell of ids in the row that dst ends with. They mark the header and the last row.
 func (t *table) quoteID(dst []byte) []byte {
-	from, to := len(dst)-t.id.from, len(dst)-t.id.to
+	from := len(dst) - t.id.from
+	to := len(dst) - t.id.to
 	return slices.Insert(slices.Insert(dst, to, '"'), from, '"')
 }
 
@@ -135,7 +142,8 @@ func (t *table) appendRow(dst []byte) []byte {
 		}
 		dst = append(append(dst, cell...), ',')
 	}
-	t.id.from, t.id.to = len(dst)-from, len(dst)-from-len(t.cells[t.properties-1])
+	t.id.from = len(dst) - from
+	t.id.to = len(dst) - from - len(t.cells[t.properties-1])
 	clear(t.cells)
 	dst[len(dst)-1] = '\n'
 	return dst

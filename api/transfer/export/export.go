@@ -110,7 +110,8 @@ func (e Export) Write(ctx context.Context, out io.Writer, g *graph.Graph, pace f
 			}
 			text = text[:0]
 		}
-		text, items = format.item(text, it), items+1
+		text = format.item(text, it)
+		items++
 		return err
 	})
 	if err == nil {
@@ -134,20 +135,25 @@ type walk struct {
 func (w *walk) each(visit func(*item) error) error {
 	first, last, badState := w.state()
 	schema, err := w.schema()
-	schema, err = append(first, schema...), cmp.Or(badState, err)
-	g, count, it := w.graph, 0, new(item)
+	schema = append(first, schema...)
+	err = cmp.Or(badState, err)
+	g := w.graph
+	count := 0
+	it := new(item)
 	var decoded int64 // of the next item, if it is large
 	raise := func(bytes int64) {
 		w.reserved = max(w.reserved, bytes)
 		err = w.pace(w.reserved)
 	}
 	next := func(found item) {
-		if *it, count = found, count+1; decoded > 0 {
+		*it, count = found, count+1
+		if decoded > 0 {
 			raise(decoded + textCopies*textBytes(value.MapOf(it.properties)))
 		} else if it.kind == record.Schema {
 			raise(textCopies * escapedBytes(it.names[0]))
 		}
-		if decoded = 0; err == nil {
+		decoded = 0
+		if err == nil {
 			err = visit(it)
 		}
 		if err == nil && count%paceEvery == 0 {
@@ -156,7 +162,8 @@ func (w *walk) each(visit func(*item) error) error {
 	}
 	// reserve precedes the decoding of an entity.
 	reserve := func(entity graph.EntityKind, id uint64) bool {
-		if decoded = int64(graph.DecodedBytes(g, entity, id)); decoded > 0 {
+		decoded = int64(graph.DecodedBytes(g, entity, id))
+		if decoded > 0 {
 			raise(decoded)
 		}
 		return err == nil
@@ -164,7 +171,8 @@ func (w *walk) each(visit func(*item) error) error {
 	for i := 0; err == nil && i < len(schema); i++ {
 		next(schema[i])
 	}
-	nodes, relationships := g.Nodes(), g.Relationships()
+	nodes := g.Nodes()
+	relationships := g.Relationships()
 	for id, more := nodes.Next(); more && err == nil && w.kinds[record.Node]; id, more = nodes.Next() {
 		if !reserve(graph.NodeEntity, uint64(id)) {
 			break

@@ -20,7 +20,8 @@ func beginJSONLines(w *walk) (encoder, []byte, error) { return &jsonLines{graph:
 var typeWords = [...]string{record.Node: "node", record.Relationship: "relationship", record.Schema: "schema"}
 
 func (j *jsonLines) item(dst []byte, it *item) []byte {
-	switch dst = appendHead(dst, it); it.kind {
+	dst = appendHead(dst, it)
+	switch it.kind {
 	case record.Schema:
 		dst = value.AppendJSONString(append(dst, `,"statement":`...), it.names[0])
 	case record.Node:
@@ -31,7 +32,8 @@ func (j *jsonLines) item(dst []byte, it *item) []byte {
 		dst = j.appendEnd(append(dst, `,"end":`...), it.end)
 	}
 	if !j.begun {
-		dst, j.begun = append(dst, record.JSONFirst...), true
+		dst = append(dst, record.JSONFirst...)
+		j.begun = true
 	}
 	return append(dst, "}\n"...)
 }

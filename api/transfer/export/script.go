@@ -69,7 +69,8 @@ func (s *script) add(dst []byte, it *item) []byte {
 		s.count == statementItems || len(s.text) > statementBytes || s.parameters.Len() > 0 {
 		dst = s.flush(dst)
 	}
-	if s.count++; s.count == 1 {
+	s.count++
+	if s.count == 1 {
 		s.first = *it
 	} else {
 		s.text = append(s.text, ',')
@@ -91,7 +92,8 @@ func (s *script) node(dst []byte, it *item) []byte {
 	if s.nodes == 0 {
 		dst = fmt.Appendf(dst, "CREATE CONSTRAINT %s FOR (n:%[1]s) REQUIRE n.%[1]s IS UNIQUE;\n", s.mark)
 	}
-	if s.nodes++; s.nodes%unmarkNodes == 1 {
+	s.nodes++
+	if s.nodes%unmarkNodes == 1 {
 		s.unmark = append(s.unmark, it.id)
 	}
 	s.text = append(s.text, "\n  ("...)
@@ -134,7 +136,9 @@ func (s *script) flush(dst []byte) []byte {
 	} else {
 		dst = fmt.Appendf(dst, "CREATE %s%s}*/%s;\n", record.Directive, directive, s.text)
 	}
-	s.count, s.text, s.parameters = 0, s.text[:0], value.MapBuilder{}
+	s.count = 0
+	s.text = s.text[:0]
+	s.parameters = value.MapBuilder{}
 	return dst
 }
 

@@ -41,9 +41,11 @@ func textBytes(v value.Value) (bytes int64) {
 // namesBytes returns the most memory that names take in the text of a header or an item. A label can be there twice, as both ends of a
 // relationship can have it.
 func namesBytes(g *graph.Graph, pace func(memoryBytes int64) error) (bytes int64, err error) {
-	labels, paced := g.LabelNames(), int64(0)
+	labels := g.LabelNames()
+	paced := int64(0)
 	for _, name := range slices.Concat(labels, labels, g.TypeNames(), g.PropertyKeyNames()) {
-		if bytes += textCopies * escapedBytes(name); bytes-paced >= chunkBytes {
+		bytes += textCopies * escapedBytes(name)
+		if bytes-paced >= chunkBytes {
 			paced = bytes
 			if err := pace(bytes); err != nil {
 				return 0, err

@@ -20,7 +20,8 @@ func AppendLiteral(dst []byte, v value.Value) (_ []byte, written bool) {
 		}
 		return value.AppendJSON(dst, v), true
 	case value.KindList:
-		dst, written = append(dst, '['), true
+		dst = append(dst, '[')
+		written = true
 		for i := 0; written && i < len(v.List()); i++ {
 			if i > 0 {
 				dst = append(dst, ", "...)

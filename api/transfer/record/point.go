@@ -22,9 +22,13 @@ func parsePoint(text, system string) (value.Value, error) {
 	if err := cmp.Or(errX, errY, errZ); err != nil {
 		return value.Null, err
 	}
-	cartesian, geographic := value.Point{SRID: value.SRIDCartesian_2D, X: x, Y: y}, value.Point{SRID: value.SRIDWGS84_2D, X: x, Y: y}
+	cartesian := value.Point{SRID: value.SRIDCartesian_2D, X: x, Y: y}
+	geographic := value.Point{SRID: value.SRIDWGS84_2D, X: x, Y: y}
 	if third != "" {
-		cartesian.SRID, cartesian.Z, geographic.SRID, geographic.Z = value.SRIDCartesian_3D, z, value.SRIDWGS84_3D, z
+		cartesian.SRID = value.SRIDCartesian_3D
+		cartesian.Z = z
+		geographic.SRID = value.SRIDWGS84_3D
+		geographic.Z = z
 	}
 	implied := cartesian
 	if entries["latitude"] != "" {

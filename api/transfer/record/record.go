@@ -128,7 +128,8 @@ func (r *Record) Reset(kind Kind, line int) {
 // Set adds a property, in the order of the keys. Null is left out.
 func (r *Record) Set(key string, v value.Value) {
 	if !v.IsNull() {
-		r.Keys, r.Values = append(r.Keys, key), append(r.Values, v)
+		r.Keys = append(r.Keys, key)
+		r.Values = append(r.Values, v)
 	}
 }
 

@@ -43,7 +43,8 @@ func ParseType(text string) (t Type, err error) {
 			"point, vector or base64, with [] for a list", text)
 	}
 	options := Entries(rest)
-	t.Kind, t.Default = value.Kind(kind), options["timezone"]+options["crs"]
+	t.Kind = value.Kind(kind)
+	t.Default = options["timezone"] + options["crs"]
 	if t.Kind == value.KindVector {
 		at := slices.Index(coordinateNames[:], strings.ToLower(options["coordinatetype"]))
 		if at <= 0 {
@@ -137,7 +138,8 @@ func (t Type) Parse(cell, separator string, plain func(value.Kind, string) strin
 	}
 	each := Type{Kind: t.Kind, Default: t.Default}
 	if t.Kind == value.KindVector {
-		if each.Kind = value.KindInt; t.Coordinates.IsFloat() {
+		each.Kind = value.KindInt
+		if t.Coordinates.IsFloat() {
 			each.Kind = value.KindFloat
 		}
 	}
@@ -147,7 +149,8 @@ func (t Type) Parse(cell, separator string, plain func(value.Kind, string) strin
 		if err != nil {
 			return item, err
 		}
-		if items = append(items, item); len(items) > value.MaxPropertyBytes {
+		items = append(items, item)
+		if len(items) > value.MaxPropertyBytes {
 			return item, errors.New("the list is too long for a property")
 		}
 	}
@@ -170,7 +173,8 @@ func (t Type) parseItem(text string) (value.Value, error) {
 	if t.Kind == value.KindString {
 		return value.String(text), nil
 	}
-	switch text = strings.TrimSpace(text); t.Kind {
+	text = strings.TrimSpace(text)
+	switch t.Kind {
 	case value.KindInt:
 		n, err := strconv.ParseInt(text, 10, 64)
 		return value.Int(n), err

@@ -103,14 +103,16 @@ func Open(text io.Reader, l Layout) (*Reader, error) {
 		return nil, err
 	}
 	for _, cell := range joinOptions(r.cells) {
-		r.Header, r.HeaderQuoted = append(r.Header, cell.Text), append(r.HeaderQuoted, cell.Quoted)
+		r.Header = append(r.Header, cell.Text)
+		r.HeaderQuoted = append(r.HeaderQuoted, cell.Quoted)
 	}
 	return r, nil
 }
 
 // skipHeader reads up to the first row of a table whose names are given.
 func (r *Reader) skipHeader() (err error) {
-	r.Header, r.Line = r.layout.Names, r.layout.HeaderLine
+	r.Header = r.layout.Names
+	r.Line = r.layout.HeaderLine
 	for err == nil && r.read < r.Line {
 		r.replaced, err = r.line()
 	}
@@ -177,7 +179,9 @@ func (l Layout) findSeparator(head []byte) (best byte, tie error) {
 		switch count := min(2, len(slices.DeleteFunc(rows, func(r Shape) bool { return r.Width != width }))); {
 		case width < 2 || count == 0:
 		case count > most:
-			best, most, tie = separator, count, nil
+			best = separator
+			most = count
+			tie = nil
 		case count == most:
 			tie = fmt.Errorf("either %q or %q may separate the cells: say which with --delimiter", best, separator)
 		}

@@ -104,16 +104,19 @@ func (r *Reader) Next() ([]Cell, error) {
 	for r.Apart = false; ; r.Apart = true {
 		err := r.row()
 		if err == nil && r.isFence() {
-			r.Comments, r.FirstComment = r.Comments+1, cmp.Or(r.FirstComment, r.Line)
+			r.Comments++
+			r.FirstComment = cmp.Or(r.FirstComment, r.Line)
 			continue
 		} else if err == nil && filled(r.cells) == 0 {
 			if slices.ContainsFunc(r.cells, func(c Cell) bool { return c.Quoted }) {
-				r.Blanks, r.FirstBlank = r.Blanks+1, cmp.Or(r.FirstBlank, r.Line)
+				r.Blanks++
+				r.FirstBlank = cmp.Or(r.FirstBlank, r.Line)
 			}
 			continue
 		}
 		first := !r.begun
-		if r.begun = true; err == nil {
+		r.begun = true
+		if err == nil {
 			err = r.fit()
 		}
 		fault, isFault := err.(*record.Fault)
@@ -233,7 +236,9 @@ func (r *Reader) text(line []byte) string {
 
 // row reads the cells of the next row, however many they are.
 func (r *Reader) row() error {
-	r.Line, r.cells, r.rowBytes = r.read+1, r.cells[:0], 0
+	r.Line = r.read + 1
+	r.cells = r.cells[:0]
+	r.rowBytes = 0
 	rest, err := r.line()
 	if r.replaced != "" && strings.TrimSpace(strings.TrimPrefix(rest, "\ufeff")) == strings.TrimSpace(r.replaced) && strings.TrimSpace(rest) != "" {
 		return record.Faultf(r.Line, 0, "the row repeats the header: delete it")
@@ -246,7 +251,8 @@ func (r *Reader) row() error {
 	for err == nil {
 		var cell Cell
 		rest = strings.TrimLeft(rest, " ")
-		if cell.Quoted = r.layout.Quotes != No && strings.HasPrefix(rest, `"`); cell.Quoted {
+		cell.Quoted = r.layout.Quotes != No && strings.HasPrefix(rest, `"`)
+		if cell.Quoted {
 			if cell.Text, rest, err = r.quoted(rest[1:]); err != nil {
 				break
 			}
@@ -257,10 +263,12 @@ func (r *Reader) row() error {
 		} else if text != "" {
 			return record.Faultf(r.Line, len(r.cells)+1, "%.20q follows the closing quote in line %d: a quote within quotes is written twice"+noQuotes, text, r.read)
 		}
-		if r.cells = append(r.cells, cell); end == len(rest) {
+		r.cells = append(r.cells, cell)
+		if end == len(rest) {
 			break
 		}
-		if rest = rest[end+1:]; len(r.cells) == maxCells {
+		rest = rest[end+1:]
+		if len(r.cells) == maxCells {
 			return record.Faultf(r.Line, maxCells, "the row has too many fields")
 		}
 	}
@@ -272,7 +280,8 @@ func (r *Reader) row() error {
 func (r *Reader) words(rest string) (err error) {
 	if cells, _, _ := strings.Cut(rest, "{"); r.layout.AsksAboutTabs && strings.Contains(cells, "\t") {
 		for cell := range strings.SplitSeq(strings.TrimRightFunc(cells, unicode.IsSpace), "\t") {
-			if cell = strings.TrimSpace(cell); strings.Contains(cell, " ") || cell == "" && strings.TrimSpace(cells) != "" {
+			cell = strings.TrimSpace(cell)
+			if strings.Contains(cell, " ") || cell == "" && strings.TrimSpace(cells) != "" {
 				return fmt.Errorf("line %d: tabs alone may separate the cells, or any run of tabs and spaces: say --format edgelist, and --delimiter tab or --delimiter space", r.Line)
 			}
 		}
@@ -292,9 +301,11 @@ func (r *Reader) words(rest string) (err error) {
 			}
 			cell.Quoted = true
 		case end < 0, rest[0] == '{':
-			cell.Text, rest = strings.TrimSpace(rest), ""
+			cell.Text = strings.TrimSpace(rest)
+			rest = ""
 		default:
-			cell.Text, rest = rest[:end], rest[end:]
+			cell.Text = rest[:end]
+			rest = rest[end:]
 		}
 		r.cells = append(r.cells, cell)
 	}
@@ -318,7 +329,8 @@ func (r *Reader) comment(line string) error {
 	if r.layout.Comments == 0 && mayBeRow(line) && (r.begun || r.layout.NamesColumns == nil || !r.layout.NamesColumns(words)) {
 		return fmt.Errorf("line %d: %.40q may be a comment or a row: say --comments skip or --comments keep", r.Line, line)
 	}
-	r.Comments, r.FirstComment = r.Comments+1, cmp.Or(r.FirstComment, r.Line)
+	r.Comments++
+	r.FirstComment = cmp.Or(r.FirstComment, r.Line)
 	return nil
 }
 
@@ -331,7 +343,8 @@ func (r *Reader) quoted(from string) (text, rest string, err error) {
 		if closed && whole.Len() == 0 {
 			return part, after, nil
 		}
-		switch whole.WriteString(part); {
+		whole.WriteString(part)
+		switch {
 		case closed:
 			return whole.String(), after, nil
 		case found:

@@ -91,7 +91,8 @@ func number(text string, decimal byte) (plain string, ok bool) {
 	rest := strings.TrimPrefix(text, "-")
 	count := digits(rest)
 	grouped := count > 0 && count <= 3 && rest[0] != '0'
-	if plain, rest = text, rest[count:]; rest == "" {
+	plain, rest = text, rest[count:]
+	if rest == "" {
 		return plain, count > 0
 	}
 	for _, mark := range [...]string{thousands, "\u00a0", "\u202f", " ", "'", "’"} {
@@ -99,11 +100,14 @@ func number(text string, decimal byte) (plain string, ok bool) {
 			for strings.HasPrefix(rest, mark) && digits(rest[len(mark):]) == 3 {
 				rest = rest[len(mark)+3:]
 			}
-			plain, grouped = strings.ReplaceAll(plain, mark, ""), false
+			plain = strings.ReplaceAll(plain, mark, "")
+			grouped = false
 		}
 	}
 	if after, found := strings.CutPrefix(rest, point); found {
-		count, rest, plain = digits(after), after[digits(after):], strings.Replace(plain, point, ".", 1)
+		count = digits(after)
+		rest = after[digits(after):]
+		plain = strings.Replace(plain, point, ".", 1)
 	}
 	if len(rest) > 1 && rest[0]|0x20 == 'e' && (isDigits(rest[1:]) || strings.ContainsAny(rest[1:2], "+-") && isDigits(rest[2:])) {
 		rest = ""
@@ -129,7 +133,9 @@ func date(text string, order Order) (string, value.Kind) {
 	if parts == nil {
 		return "", value.KindNull
 	}
-	day, month, year := parts[1], parts[3], parts[4]
+	day := parts[1]
+	month := parts[3]
+	year := parts[4]
 	switch {
 	case digits(day) == 4:
 		day, year = year, day

@@ -86,7 +86,8 @@ var nonFinite = []string{"inf", "Inf", "Infinity", "NaN", "nan"}
 
 // Add counts a cell that is not empty.
 func (t *Tally) Add(line int, text string) {
-	switch t.all++; {
+	t.all++
+	switch {
 	case t.all > plainText && t.Figure.Line == 0:
 		return
 	case len(text) <= exactDigits && isDigits(text) && text[0] != '0': // the most common number, which says nothing about a style
@@ -124,7 +125,9 @@ func (t *Tally) addNumber(line int, text string) bool {
 	text = Narrow(text)
 	withPoint, point := number(text, '.')
 	withComma, comma := number(text, ',')
-	if point, comma = point && t.Given.Decimal != ',', comma && t.Given.Decimal != '.'; !point && !comma {
+	point = point && t.Given.Decimal != ','
+	comma = comma && t.Given.Decimal != '.'
+	if !point && !comma {
 		return false
 	} else if _, err := netip.ParseAddr(text); err == nil {
 		return false
@@ -181,11 +184,13 @@ func (t *Tally) addDate(line int, text string) bool {
 	if kind == value.KindNull && other == value.KindNull || t.Exact && dayFirst != text || text != dayFirst && noDate.MatchString(text) {
 		return false
 	}
-	if t.dateKind = max(t.dateKind, kind, other); max(kind, other) != value.KindDateTime {
+	t.dateKind = max(t.dateKind, kind, other)
+	if max(kind, other) != value.KindDateTime {
 		t.localDate.Note(line, text)
 	}
 	if n := digits(text); (n == 1 || n == 2) && digits(text[n+1:]) > 0 {
-		if t.dateMark = cmp.Or(t.dateMark, text[n]); text[n] != t.dateMark {
+		t.dateMark = cmp.Or(t.dateMark, text[n])
+		if text[n] != t.dateMark {
 			t.odd.Note(line, text)
 		}
 	}

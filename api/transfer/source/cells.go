@@ -30,13 +30,15 @@ func (t *table) isPlainText() bool { return t.plain && t.typed == nil }
 
 // tallyQuotes notes how a cell of plain CSV is written, and reports whether it counts for the type of its column.
 func (t surveyor) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
-	text, defaults := cell.Text, t.given["null"] == nil
+	text := cell.Text
+	defaults := t.given["null"] == nil
 	t.hasBare = t.hasBare || !cell.Quoted && c.at < len(t.names)
 	switch {
 	case text == "":
 		c.empty++
 	case slices.Contains(t.nulls, text) && (!cell.Quoted || !defaults):
-		c.nullTexts, t.bareNull = c.nullTexts+1, t.bareNull || !cell.Quoted
+		c.nullTexts++
+		t.bareNull = t.bareNull || !cell.Quoted
 	case defaults && text == missingInR && !cell.Quoted:
 		c.missing.Note(line, text)
 	case defaults && (text == missingInR || slices.Contains(t.nulls, text)):
@@ -45,7 +47,8 @@ func (t surveyor) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
 		c.bare = true
 		return true
 	default:
-		c.quoted, c.spaced = true, c.spaced || strings.TrimSpace(text) != text
+		c.quoted = true
+		c.spaced = c.spaced || strings.TrimSpace(text) != text
 		if t.mayLackQuotes() && !strings.ContainsAny(text, "\"\r\n") && strings.IndexByte(text, t.layout.Separator) < 0 {
 			c.needless.Note(line, text)
 		}
@@ -101,7 +104,8 @@ func (t *table) isNull(c *column, cell sheet.Cell) bool {
 		isBlank := t.worksheet && c.typ.Kind != value.KindString && strings.TrimSpace(cell.Text) == ""
 		return t.cells[c.at].Value.IsNull() || isBlank || slices.Contains(t.nulls, cell.Text)
 	}
-	isText, given := c.typ.Kind == value.KindString, t.given["null"] != nil
+	isText := c.typ.Kind == value.KindString
+	given := t.given["null"] != nil
 	switch {
 	case cell.Text == "": // a file with all cells in quotes has no other way to write no value
 		return !isText || !cell.Quoted || c.typ.List || t.exported || t.dialect == apocCSV || t.isPlainText() && !t.hasBare

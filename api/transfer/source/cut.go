@@ -37,7 +37,8 @@ func (c *lineCounter) Read(into []byte) (int, error) {
 					c.counts[i]++
 				}
 			}
-			c.lines, c.line = c.lines+1, c.line[:0]
+			c.lines++
+			c.line = c.line[:0]
 		}
 	}
 	return n, err

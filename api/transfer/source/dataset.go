@@ -120,7 +120,8 @@ func (t *table) addPartition() {
 		if kind, known := t.plan.partitions[partitionColumn{directory, v.name}]; known {
 			c.typ.Kind = kind
 		}
-		t.columns, t.partition = append(t.columns, c), append(t.partition, sheet.Cell{Text: v.text})
+		t.columns = append(t.columns, c)
+		t.partition = append(t.partition, sheet.Cell{Text: v.text})
 		t.plan.addNote(filepath.Base(directory) + ": the column " + v.name + " is read from the names of the directories")
 	}
 }

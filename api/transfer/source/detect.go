@@ -205,7 +205,8 @@ func (in *input) start() (start []byte, err error) {
 		return nil, in.named(err)
 	}
 	raw, err := io.ReadAll(io.LimitReader(file, startBytes))
-	if file.Close(); err != nil && !errors.Is(err, ErrHeadEnd) {
+	file.Close()
+	if err != nil && !errors.Is(err, ErrHeadEnd) {
 		return nil, in.named(err)
 	}
 	in.saved = textinput.Format{Encoding: cmp.Or(in.given.one("encoding"), declaredEncoding(raw)), AllowNUL: isExport(raw)}

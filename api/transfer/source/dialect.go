@@ -58,7 +58,9 @@ func (t *table) readDialectField(c *column, cell string, header []string) error 
 		typ, err := record.ParseType(cell[at+1:])
 		switch {
 		case err == nil:
-			cell, c.typ, c.declared = cell[:at], typ, true
+			cell = cell[:at]
+			c.typ = typ
+			c.declared = true
 		case t.dialect == neptune:
 			return err
 		}
@@ -72,7 +74,8 @@ func (t *table) readDialectField(c *column, cell string, header []string) error 
 }
 
 func (t *table) assignDialectRole(c *column, role string, header []string) error {
-	c.property, c.declared = "", true
+	c.property = ""
+	c.declared = true
 	if t.dialect == apocCSV {
 		return t.assign(c, role, "", nil)
 	}

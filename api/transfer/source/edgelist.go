@@ -30,7 +30,8 @@ func (in *input) edgeLines(start []byte) (l edgeLines) {
 	}
 	for line := range strings.FieldsFuncSeq(string(wholeLines(start)), func(r rune) bool { return r == '\n' || r == '\r' }) {
 		whole := line
-		switch line = strings.TrimSpace(line); {
+		line = strings.TrimSpace(line)
+		switch {
 		case line == "":
 		case !(sheet.Layout{Comments: in.given.comments()}).IsComment(line):
 			ends, _, attributes := strings.Cut(whole, " {")
@@ -39,7 +40,8 @@ func (in *input) edgeLines(start []byte) (l edgeLines) {
 				row = append(row, "{}")
 			}
 			l.attributed = l.attributed || l.rows == nil && attributedEdge.MatchString(line)
-			l.rows, l.tabs = append(l.rows, row), l.tabs || strings.Contains(line, "\t")
+			l.rows = append(l.rows, row)
+			l.tabs = l.tabs || strings.Contains(line, "\t")
 		case l.rows == nil:
 			l.comment = append([]string{}, fields(strings.TrimLeft(line, "#% "))...)
 		}

@@ -25,7 +25,9 @@ func (in *input) isUnchangedExport() (unchanged bool, err error) {
 		return false, nil
 	}
 	err = in.look(func(text io.Reader) error {
-		sum, buffered, endBytes := xxhash.New(), bufio.NewReader(text), len(record.ScriptEnd(0))
+		sum := xxhash.New()
+		buffered := bufio.NewReader(text)
+		endBytes := len(record.ScriptEnd(0))
 		for {
 			in.plan.memory.next()
 			ahead, err := buffered.Peek(buffered.Size())
@@ -74,7 +76,8 @@ func (r *exportReader) take(s parse.ScriptStatement) (taken bool, err error) {
 		return false, nil
 	}
 	var query *ast.Query
-	if r.counted = 0; err == nil {
+	r.counted = 0
+	if err == nil {
 		query, err = parse.Parse(r.text)
 	}
 	if err == nil {
@@ -158,7 +161,8 @@ func (r *exportReader) give(labels ast.LabelExpr, properties ast.Expr) error {
 	}
 	entries := literal.Entries
 	if r.record.Kind == record.Node {
-		names, entries = names[:len(names)-1], entries[min(1, len(entries)):]
+		names = names[:len(names)-1]
+		entries = entries[min(1, len(entries)):]
 	}
 	for _, name := range names {
 		r.record.Names = append(r.record.Names, name.Text)

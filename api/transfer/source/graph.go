@@ -24,7 +24,8 @@ var graphOptions = []string{"label", "type", "label-column", "type-column", "mer
 // add adds the file's parts: two if a node follows a relationship, which may refer to it. ordered says that this is known not
 // to happen.
 func (g graphFile) add(ordered bool) error {
-	if g.plan.graphs++; g.plan.Merge {
+	g.plan.graphs++
+	if g.plan.Merge {
 		if err := g.useMergeOptions(true, g.givenLabels() != nil, false); err != nil {
 			return g.named(err)
 		}
@@ -66,7 +67,8 @@ func (o *orderWatcher) Record(r *record.Record) error {
 	if r.Kind == record.Relationship {
 		o.relationships = true
 	} else {
-		o.nodes, o.mixed = true, o.relationships
+		o.nodes = true
+		o.mixed = o.relationships
 	}
 	return nil
 }
@@ -120,11 +122,13 @@ func (s *shaper) Record(r *record.Record) error {
 		if key := s.file.defaultKey; s.file.plan.Merge && s.mergeKey == "" && key != "" && slices.Contains(r.Keys, "_"+key) {
 			return fmt.Errorf("either %s or _%[1]s may be the key of the nodes: say --merge=%[1]s or --merge=_%[1]s", key)
 		}
-		if s.node(r); s.file.plan.Merge && s.mergeKey == "" && r.MergeKey == "id" {
+		s.node(r)
+		if s.file.plan.Merge && s.mergeKey == "" && r.MergeKey == "id" {
 			r.KeyAdvice = "--merge=id if id is the key, or else declare a key called id in the file, as the earlier one did, and say --merge=_id"
 		}
 	case record.Relationship:
-		if s.relationship(r); r.Names[0] == "" {
+		s.relationship(r)
+		if r.Names[0] == "" {
 			return s.Fault(record.Faultf(r.Line, 0, `the relationship has no type: give it a "label", or say --type TYPE`))
 		}
 	}
@@ -137,7 +141,8 @@ func (s *shaper) Record(r *record.Record) error {
 }
 
 func (s *shaper) node(r *record.Record) {
-	if r.MergeKey = cmp.Or(s.mergeKey, s.file.defaultKey); s.file.plan.Merge && slices.Contains(r.Keys, s.mergeKey) {
+	r.MergeKey = cmp.Or(s.mergeKey, s.file.defaultKey)
+	if s.file.plan.Merge && slices.Contains(r.Keys, s.mergeKey) {
 		s.file.use("merge")
 	}
 	if s.labels != nil {
@@ -155,10 +160,12 @@ func (s *shaper) relationship(r *record.Record) {
 		s.file.use("type-column")
 		r.Names[0] = cellText(v)
 	}
-	if r.MergeKey = firstKey(r, s.relationshipKeys); r.MergeKey != "" {
+	r.MergeKey = firstKey(r, s.relationshipKeys)
+	if r.MergeKey != "" {
 		s.file.useRelationshipKey(r.MergeKey)
 	}
-	switch r.HasAnyType = true; {
+	r.HasAnyType = true
+	switch {
 	case r.Names[0] != "":
 	case s.relationshipType != "":
 		s.file.use("type")
@@ -175,6 +182,7 @@ func takeProperty(r *record.Record, key string) value.Value {
 		return value.Null
 	}
 	v := r.Values[at]
-	r.Keys, r.Values = slices.Delete(r.Keys, at, at+1), slices.Delete(r.Values, at, at+1)
+	r.Keys = slices.Delete(r.Keys, at, at+1)
+	r.Values = slices.Delete(r.Values, at, at+1)
 	return v
 }

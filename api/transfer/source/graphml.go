@@ -65,7 +65,8 @@ func (in *input) readGraphML(text io.Reader, sink Sink) error {
 	for rooted := false; ; {
 		token, err := g.token()
 		if start, ok := token.(xml.StartElement); ok {
-			if rooted = rooted || start.Name.Local == "graphml"; !rooted {
+			rooted = rooted || start.Name.Local == "graphml"
+			if !rooted {
 				return errors.New("the file is XML, but not GraphML")
 			}
 			err = g.element(&start, "")
@@ -98,7 +99,8 @@ func (g *graphML) line() int {
 func (g *graphML) element(start *xml.StartElement, parent string) error {
 	line := g.line()
 	r, name := &g.record, start.Name.Local
-	switch r.Reset(record.Node, line); {
+	r.Reset(record.Node, line)
+	switch {
 	case name == "hyperedge", g.began && (name == "key" || name == "graph" || name == "graphml"):
 		return fmt.Errorf("line %d: a <%s> is not supported here", line, name)
 	case name == "key":
@@ -115,7 +117,9 @@ func (g *graphML) element(start *xml.StartElement, parent string) error {
 		return err
 	}
 	r.Reset(record.Node, line) // a nested graph has used it
-	switch r.ID, e.Parent = ownID(strings.TrimLeft(e.ID, "nes")), parent; {
+	r.ID = ownID(strings.TrimLeft(e.ID, "nes"))
+	e.Parent = parent
+	switch {
 	case name == "data" && e.Key == "nexus.schema":
 		return give(g.sink, r, takeSchema(r, e.Text))
 	case name == "node", name == "edge":
@@ -142,10 +146,12 @@ func (g *graphML) declare(start *xml.StartElement) error {
 	if key.typ, err = record.ParseType(cmp.Or(key.Exact, key.Type, "string")); err != nil {
 		return fmt.Errorf("line %d: %w", g.record.Line, err)
 	}
-	if key.For = cmp.Or(key.For, "all"); key.Default != nil && !key.Graphics {
+	key.For = cmp.Or(key.For, "all")
+	if key.Default != nil && !key.Graphics {
 		g.defaults = append(g.defaults, key)
 	}
-	g.keys[key.For+" "+key.ID], g.names[key.For+" "+cmp.Or(key.Name, key.ID)] = key, true
+	g.keys[key.For+" "+key.ID] = key
+	g.names[key.For+" "+cmp.Or(key.Name, key.ID)] = true
 	return nil
 }
 
@@ -166,7 +172,8 @@ func generatedID(id string) bool {
 }
 
 func (g *graphML) take(e *graphElement, kind string) *record.Fault {
-	r, cells := &g.record, graphCells{}
+	r := &g.record
+	cells := graphCells{}
 	for _, key := range g.defaults {
 		if key.For == kind || key.For == "all" {
 			cells[cmp.Or(key.Name, key.ID)] = graphCell{typ: key.typ, text: *key.Default}
@@ -196,7 +203,9 @@ func (g *graphML) take(e *graphElement, kind string) *record.Fault {
 	if kind == "node" {
 		r.Key, r.Names = record.Key{Space: space, Text: e.ID}, appendLabels(r.Names, e.Labels, e.LabelSeparator)
 	} else {
-		r.Kind, r.From, r.To = record.Relationship, record.Key{Space: space, Text: e.Source}, record.Key{Space: space, Text: e.Target}
+		r.Kind = record.Relationship
+		r.From = record.Key{Space: space, Text: e.Source}
+		r.To = record.Key{Space: space, Text: e.Target}
 		r.Names = append(r.Names, e.Label)
 	}
 	return cells.set(r)
@@ -229,13 +238,15 @@ func (g *graphML) takeData(e *graphElement, kind string, data graphData, cells g
 	key := cmp.Or(g.keys[kind+" "+data.Key], g.keys["all "+data.Key])
 	name, typ := data.Key, stringType
 	if key != nil {
-		name, typ = key.property(g.keys["graph nexus.schema"] != nil), key.typ
+		name = key.property(g.keys["graph nexus.schema"] != nil)
+		typ = key.typ
 	}
 	// Gephi declares label for nodes too, and means a caption by it.
 	captions := g.keys["node label"] != nil && g.keys["node labels"] == nil && e.Label == ""
 	switch {
 	case kind == "node" && data.Key == "labels":
-		e.Labels, e.LabelsOfAPOC = data.Text, true
+		e.Labels = data.Text
+		e.LabelsOfAPOC = true
 	case kind == "edge" && data.Key == "label" && !captions:
 		e.Label = data.Text
 	case data.Nested && strings.TrimSpace(data.Text) == "", key != nil && key.Graphics:
@@ -250,7 +261,8 @@ func (g *graphML) takeData(e *graphElement, kind string, data graphData, cells g
 	case cells[name].given && cells[name].text != data.Text:
 		return record.Faultf(g.record.Line, 0, "%s has two values", name)
 	default:
-		if cells[name] = (graphCell{typ, data.Text, true}); data.Nested {
+		cells[name] = graphCell{typ, data.Text, true}
+		if data.Nested {
 			g.note("left out: the XML within the data %.40q", name)
 		}
 	}
@@ -263,7 +275,8 @@ func (g *graphML) takeTinkerPopLabel(e *graphElement, kind string, cells graphCe
 		return
 	}
 	if cell, found := cells["labelV"]; found && kind == "node" && e.Labels == "" {
-		if e.Labels = cell.text; !generatedID(e.ID) {
+		e.Labels = cell.text
+		if !generatedID(e.ID) {
 			e.LabelSeparator = "::"
 		}
 		delete(cells, "labelV")
@@ -284,7 +297,8 @@ func (g *graphML) addExtra(kind string, extra graphData, cells graphCells) {
 		return
 	}
 	for cells[name].given || g.names[kind+" "+name] || g.names["all "+name] {
-		if name = "_" + name; len(name) > len(extra.Key)+maxUnderscores {
+		name = "_" + name
+		if len(name) > len(extra.Key)+maxUnderscores {
 			break
 		}
 	}

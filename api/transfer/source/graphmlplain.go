@@ -38,7 +38,8 @@ func (g *graphML) takePlain() (taken bool, err error) {
 type plainScanner struct{ rest []byte }
 
 func (s *plainScanner) skip(prefix string) (found bool) {
-	if found = len(s.rest) >= len(prefix) && string(s.rest[:len(prefix)]) == prefix; found {
+	found = len(s.rest) >= len(prefix) && string(s.rest[:len(prefix)]) == prefix
+	if found {
 		s.rest = s.rest[len(prefix):]
 	}
 	return found
@@ -93,7 +94,8 @@ func (s *plainScanner) element(e *graphElement) (kind string) {
 		kind, closing = "edge", "</edge>"
 		plain = s.attribute(` id="`, &e.ID) && s.attribute(` source="`, &e.Source) && s.attribute(` target="`, &e.Target) && s.attribute(` label="`, &e.Label)
 	}
-	e.LabelSeparator, e.LabelsOfAPOC = ":", e.Labels != ""
+	e.LabelSeparator = ":"
+	e.LabelsOfAPOC = e.Labels != ""
 	if plain && (s.skip("/>") || s.skip(" />") || s.skip(">") && s.data(e) && s.skip(closing)) {
 		return kind
 	}
@@ -108,7 +110,8 @@ func (s *plainScanner) data(e *graphElement) bool {
 		if !s.skip(`">`) {
 			return false
 		}
-		if data.Text = s.text('<'); !s.skip("</data>") {
+		data.Text = s.text('<')
+		if !s.skip("</data>") {
 			return false
 		}
 		e.Data = append(e.Data, data)

@@ -46,7 +46,8 @@ func (g *graphML) token() (xml.Token, error) {
 	token, err := g.decoder.Token()
 	switch token.(type) {
 	case xml.StartElement:
-		if g.depth++; g.depth > maxXMLDepth {
+		g.depth++
+		if g.depth > maxXMLDepth {
 			return nil, fmt.Errorf("line %d: elements are nested deeper than %d", g.line(), maxXMLDepth)
 		}
 	case xml.EndElement:
@@ -130,7 +131,8 @@ func (g *graphML) readData(data *graphData) (string, error) {
 			return g.readActiveRealizer(child, data)
 		}
 		text, err := g.readData(data)
-		if text = strings.TrimSpace(cmp.Or(attribute(child, "Text"), text)); text != "" && (strings.HasSuffix(name, "Label") || name == "Label.Text") {
+		text = strings.TrimSpace(cmp.Or(attribute(child, "Text"), text))
+		if text != "" && (strings.HasSuffix(name, "Label") || name == "Label.Text") {
 			data.Captions = append(data.Captions, text)
 		}
 		return err
@@ -141,7 +143,8 @@ func (g *graphML) readData(data *graphData) (string, error) {
 func (g *graphML) readActiveRealizer(start *xml.StartElement, data *graphData) error {
 	active, _ := strconv.Atoi(attribute(start, "active")) // without one it is the first
 	_, err := g.content(func(*xml.StartElement) (err error) {
-		if active--; active == -1 {
+		active--
+		if active == -1 {
 			_, err = g.readData(data)
 		} else {
 			_, err = g.content(nil)

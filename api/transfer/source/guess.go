@@ -39,7 +39,8 @@ func (t roleFinder) guessNodes() {
 	}
 	named := strings.Join(t.words(), "")
 	if t.labels == nil && t.labelColumns != nil {
-		t.labels, t.labelled = []string{cmp.Or(named, defaultLabel)}, true
+		t.labels = []string{cmp.Or(named, defaultLabel)}
+		t.labelled = true
 	}
 	if t.labels == nil && named != "" {
 		t.labels = []string{named}
@@ -70,7 +71,9 @@ func (t roleFinder) endColumns() (from, to *column) {
 	if t.edgeListed && len(t.columns) > 1 {
 		return t.columns[0], t.columns[1]
 	}
-	if from, to = cmp.Or(t.possibleEnds("from")...), cmp.Or(t.possibleEnds("to")...); from != nil && to != nil {
+	from = cmp.Or(t.possibleEnds("from")...)
+	to = cmp.Or(t.possibleEnds("to")...)
+	if from != nil && to != nil {
 		return from, to
 	}
 	return nil, nil
@@ -134,7 +137,10 @@ func (t roleFinder) guessRelationships() error {
 				return err
 			}
 		case from != nil:
-			t.from, t.to, t.links, t.plan.Guessed = from, to, nil, true
+			t.from = from
+			t.to = to
+			t.links = nil
+			t.plan.Guessed = true
 		}
 	}
 	if from, to := t.endColumns(); t.from == nil && from != nil && t.key == nil && t.links == nil {
@@ -183,7 +189,9 @@ func (t roleFinder) takeLinksAsEnds() error {
 	if isOpposed || t.given.one("type") == "" && t.mayBeNodes(t.columns[from.at], t.columns[to.at]) {
 		return askWhetherEnds(t.table, from, to)
 	}
-	t.from, t.to, t.links = t.columns[from.at], t.columns[to.at], nil
+	t.from = t.columns[from.at]
+	t.to = t.columns[to.at]
+	t.links = nil
 	t.from.target, t.to.target = from.target, to.target
 	return nil
 }
@@ -199,7 +207,8 @@ func (t roleFinder) guessEnds(keyed []*table) error {
 			"as in --id nodes=name, or --id nodes=index for positions in an array of JSON; "+
 			"or, if the rows are nodes, --label %[3]s=LABEL", t.from.name, t.to.name, filepath.Base(t.Name))
 	default:
-		if t.endLabels = t.givenLabels(); t.endLabels != nil {
+		t.endLabels = t.givenLabels()
+		if t.endLabels != nil {
 			label = t.endLabels[0]
 			t.use("label")
 		}
@@ -215,7 +224,8 @@ func (t roleFinder) guessEnds(keyed []*table) error {
 // guessLinks makes a link of each column that is named like another table's key. If two columns are, it returns the question.
 func (t roleFinder) guessLinks(keyed []*table) (doubt error) {
 	for _, other := range keyed {
-		label, linkType := other.labels[0], "HAS_"+strings.ToUpper(other.labels[0])
+		label := other.labels[0]
+		linkType := "HAS_" + strings.ToUpper(other.labels[0])
 		names := []string{label + "id"}
 		if sheet.Fold(other.key.name) != "id" {
 			names = append(names, other.key.name)
@@ -248,7 +258,8 @@ func (t roleFinder) guessType(edgeList bool) {
 		return
 	}
 	t.namedByFile = "type"
-	if t.relationshipType = strings.ToUpper(strings.Join(t.stem(), "_")); t.relationshipType == "" && edgeList {
+	t.relationshipType = strings.ToUpper(strings.Join(t.stem(), "_"))
+	if t.relationshipType == "" && edgeList {
 		t.relationshipType = defaultType
 	}
 }
@@ -270,7 +281,8 @@ func (t roleFinder) words() []string {
 			word = strings.ToLower(word)
 		}
 		first, size := utf8.DecodeRuneInString(word)
-		if words[i] = string(unicode.ToUpper(first)) + word[size:]; i == len(words)-1 {
+		words[i] = string(unicode.ToUpper(first)) + word[size:]
+		if i == len(words)-1 {
 			words[i] = singular(words[i])
 		}
 	}

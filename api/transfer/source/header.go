@@ -134,7 +134,8 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 	t.marked = t.exported && quoted != nil && quoted[id] && !quoted[0]
 	t.quotedHeader = quoted != nil && !slices.Contains(quoted, false)
 	t.separator = cmp.Or(t.given.one("array-delimiter"), record.Separator)
-	if t.nulls = t.given["null"]; t.nulls == nil && t.typed == nil && t.dialect != apocCSV {
+	t.nulls = t.given["null"]
+	if t.nulls == nil && t.typed == nil && t.dialect != apocCSV {
 		t.nulls = []string{"NULL", "null", `\N`}
 	}
 	if line := t.layout.HeaderLine; line > 1 && t.given.one("header-line") == "" {
@@ -146,7 +147,10 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 		var err error
 		switch {
 		case cell == "":
-			if c.name, c.unnamed, c.declared = positionName(at), true, false; t.plain || t.typed != nil && !t.worksheet {
+			c.name = positionName(at)
+			c.unnamed = true
+			c.declared = false
+			if t.plain || t.typed != nil && !t.worksheet {
 				c.property = c.name
 			}
 		case t.dialect != neo4jAdmin:
@@ -174,13 +178,15 @@ func (t *table) numberRepeats() {
 	if !t.plain {
 		return
 	}
-	taken, counts := map[string]bool{}, map[string]int{}
+	taken := map[string]bool{}
+	counts := map[string]int{}
 	for _, c := range t.columns {
 		taken[c.name] = true
 	}
 	for _, c := range t.columns {
 		name := c.name
-		if counts[name]++; counts[name] == 1 || c.property == "" {
+		counts[name]++
+		if counts[name] == 1 || c.property == "" {
 			continue
 		}
 		for ; taken[c.name]; counts[name]++ {
@@ -219,9 +225,15 @@ func (t *table) readField(c *column, cell string) error {
 	if parts == nil || t.plain && strings.Contains(cell, ": ") {
 		return nil
 	}
-	name, word, space, options := parts[1], strings.ToUpper(parts[2]), parts[3], parts[4]
+	name := parts[1]
+	word := strings.ToUpper(parts[2])
+	space := parts[3]
+	options := parts[4]
 	if word == "IGNORE" || slices.Contains(roles, word) && !t.plain {
-		c.name, c.property, c.space, c.declared = cmp.Or(name, cell), "", space, true
+		c.name = cmp.Or(name, cell)
+		c.property = ""
+		c.space = space
+		c.declared = true
 		return t.assign(c, word, name, record.Entries(options))
 	}
 	typ, err := record.ParseType(parts[2] + options)
@@ -229,7 +241,11 @@ func (t *table) readField(c *column, cell string) error {
 	case err == nil && name == "" && !t.exported:
 		return errors.New("the column has a type but no name")
 	case err == nil:
-		c.name, c.property, c.typ, c.declared, c.emptyKey = name, name, typ, true, name == ""
+		c.name = name
+		c.property = name
+		c.typ = typ
+		c.declared = true
+		c.emptyKey = name == ""
 	case !t.plain:
 		return err
 	}
@@ -252,7 +268,8 @@ func (t *table) assign(c *column, word, name string, options map[string]string) 
 		*role = c
 	}
 	if word == "ID" {
-		if c.property = name; options["label"] != "" {
+		c.property = name
+		if options["label"] != "" {
 			t.labels = append(t.labels, options["label"])
 		}
 		c.typ, err = record.ParseType(cmp.Or(options["id-type"], "string"))
@@ -275,9 +292,12 @@ func (t *table) declareColumns() error {
 		}
 		t.plan.used[givenValue{"column", t.written["column"][i]}] = true
 		if c.unnamed {
-			c.property, c.unnamed = c.name, false
+			c.property = c.name
+			c.unnamed = false
 		}
-		switch c.property, c.renamed = cmp.Or(parts[3], c.property), c.renamed || parts[3] != ""; strings.ToLower(parts[2]) {
+		c.property = cmp.Or(parts[3], c.property)
+		c.renamed = c.renamed || parts[3] != ""
+		switch strings.ToLower(parts[2]) {
 		case "auto":
 			c.declared = false
 		case "ignore":
@@ -332,7 +352,8 @@ func (c *column) foldedName() string {
 func (t *table) spell(name string) *column {
 	c := t.column(name)
 	if c != nil && !c.spelled && c.property != "" {
-		c.property, c.spelled = name, true
+		c.property = name
+		c.spelled = true
 	}
 	return c
 }

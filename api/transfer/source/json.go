@@ -36,7 +36,8 @@ type jsonShape struct {
 func (in *input) jsonShape(text io.Reader) (shape jsonShape, err error) {
 	s := in.plan.scanJSON(text)
 	first, err := s.peek()
-	if shape.array = first == '['; err != nil || first != '{' {
+	shape.array = first == '['
+	if err != nil || first != '{' {
 		return shape, err
 	}
 	began := s.line
@@ -85,7 +86,8 @@ func (shape *jsonShape) addGraph(s *jsonScanner, name string) error {
 	inner := &jsonShape{}
 	err := s.children(func(name string) error { return inner.addMember(s, name, false) })
 	if slices.Contains(inner.collections, "nodes") || name == "elements" && slices.Contains(inner.collections, "edges") {
-		shape.within, shape.inner = name, inner
+		shape.within = name
+		shape.inner = inner
 	} else {
 		shape.others = append(shape.others, name)
 	}
@@ -103,9 +105,11 @@ func (in *input) addJSON() error {
 	p, format := in.plan, in.given.one("format")
 	inLines := format == "jsonl" || format == "" && slices.Contains([]string{".jsonl", ".ndjson"}, extension(in.Name))
 	if shape.inner != nil {
-		shape.others, shape.collections = slices.Concat(shape.others, shape.collections, shape.inner.others), shape.inner.collections
+		shape.others = slices.Concat(shape.others, shape.collections, shape.inner.others)
+		shape.collections = shape.inner.collections
 	} else if len(shape.collections) == 2 && slices.Contains(shape.collections, "elements") && slices.Contains(shape.collections, "style") { // of Cytoscape
-		shape.others, shape.collections = append(shape.others, "style"), []string{"elements"}
+		shape.others = append(shape.others, "style")
+		shape.collections = []string{"elements"}
 	}
 	switch {
 	case err != nil:
@@ -150,7 +154,8 @@ func (in *input) addDocument(shape jsonShape) error {
 			return err
 		}
 		if len(shape.collections) == 1 { // the file's name is the better label
-			member.Name, member.document = in.Name, nil
+			member.Name = in.Name
+			member.document = nil
 		}
 		if err := member.addCollection(in.plan.jsonMember(shape.within, name)); err != nil {
 			return err
@@ -162,7 +167,9 @@ func (in *input) addDocument(shape jsonShape) error {
 // member returns a part of a document, which options can name like a file in a directory.
 func (in *input) member(name string) (_ *input, err error) {
 	member := *in
-	member.Name, member.document, member.array = path.Join(in.Name, name), in, name
+	member.Name = path.Join(in.Name, name)
+	member.document = in
+	member.array = name
 	member.given, member.written, err = in.plan.given.of(member.File)
 	in.plan.named = append(in.plan.named, member.File)
 	return &member, err
@@ -173,24 +180,29 @@ const maxCollections = 64
 
 // addCollection looks at the records: the first tells what they are, and all of them which fields plain ones have.
 func (in *input) addCollection(items jsonItems) error {
-	positions, seen, entities := map[string]int{}, 0, false
+	positions := map[string]int{}
+	seen := 0
+	entities := false
 	var names []string
 	var elements elementTally
 	reader := new(value.JSONReader)
 	err := in.look(func(text io.Reader) error {
 		return items(text, func(line int, text []byte) error {
 			object, fault := parseJSON(reader, line, text)
-			if seen++; fault != nil || object.Kind() != value.KindMap {
+			seen++
+			if fault != nil || object.Kind() != value.KindMap {
 				return nil
 			}
-			if entities = names == nil && isEntity(object); entities {
+			entities = names == nil && isEntity(object)
+			if entities {
 				return io.EOF
 			}
 			elements.add(object)
 			for i := range object.Map().Len() {
 				name, _ := object.Map().At(i)
 				if _, known := positions[name]; !known {
-					positions[name], names = len(names), append(names, name)
+					positions[name] = len(names)
+					names = append(names, name)
 					if err := in.plan.memory.keep(columnBytes + len(name)); err != nil {
 						return err
 					}
@@ -227,7 +239,8 @@ const columnBytes = 1 << 10
 // plainRecords reads objects as rows, given the position of each field.
 func (t *table) plainRecords(items jsonItems, positions map[string]int) typedRows {
 	return func(text io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
-		cells, reader := make([]Cell, len(positions)), new(value.JSONReader)
+		cells := make([]Cell, len(positions))
+		reader := new(value.JSONReader)
 		return items(text, func(line int, text []byte) error {
 			object, fault := parseJSON(reader, line, text)
 			if fault == nil && object.Kind() != value.KindMap {

@@ -37,9 +37,11 @@ func (in *input) addEntities(items jsonItems) error {
 	err := in.look(func(text io.Reader) error {
 		return items(text, func(_ int, text []byte) error {
 			if bytes.Contains(text, []byte(`"relationship"`)) {
-				order.mixed, order.relationships = !order.nodes || bytes.Contains(text, []byte(`"node"`)), true
+				order.mixed = !order.nodes || bytes.Contains(text, []byte(`"node"`))
+				order.relationships = true
 			} else {
-				order.mixed, order.nodes = order.relationships, true
+				order.mixed = order.relationships
+				order.nodes = true
 			}
 			if order.mixed {
 				return io.EOF
@@ -103,7 +105,8 @@ func takeJSON(reader *value.JSONReader, r *record.Record, line []byte) *record.F
 	if object.Kind() != value.KindMap {
 		return record.Faultf(r.Line, 0, `%.40q is not a record: that is a JSON object, such as {"name":"Ada"}`, line)
 	}
-	if r.ID = ownID(keyText(object)); textOf(object, "type") == "schema" {
+	r.ID = ownID(keyText(object))
+	if textOf(object, "type") == "schema" {
 		return takeSchema(r, textOf(object, "statement"))
 	}
 	field, err := takeEntity(r, object)
@@ -128,8 +131,11 @@ func takeEntity(r *record.Record, object value.Value) (string, error) {
 			return "labels", err
 		}
 	case "relationship":
-		r.Kind, r.From.Text, r.To.Text = record.Relationship, keyText(record.Field(object, "start")), keyText(record.Field(object, "end"))
-		if r.Names = append(r.Names, textOf(object, "label")); r.Names[0] == "" && !record.Field(object, "label").IsNull() {
+		r.Kind = record.Relationship
+		r.From.Text = keyText(record.Field(object, "start"))
+		r.To.Text = keyText(record.Field(object, "end"))
+		r.Names = append(r.Names, textOf(object, "label"))
+		if r.Names[0] == "" && !record.Field(object, "label").IsNull() {
 			return "label", errors.New("must be the type of the relationship")
 		}
 	default:
@@ -178,7 +184,8 @@ func takeJSONProperties(r *record.Record, properties, tags value.Value) (string,
 		if err != nil {
 			return key, err
 		}
-		if r.Set(key, v); v.IsNull() {
+		r.Set(key, v)
+		if v.IsNull() {
 			r.Empty = append(r.Empty, key)
 		}
 	}

@@ -67,7 +67,10 @@ func (s *jsonScanner) value(keep bool) ([]byte, error) {
 		return nil, s.within(err)
 	}
 	s.kept = s.kept[:0]
-	began, depth, quoted, escaped := s.line, 0, false, false
+	began := s.line
+	depth := 0
+	quoted := false
+	escaped := false
 	for size := 0; ; size++ {
 		b, err := s.in.ReadByte()
 		switch {
@@ -76,7 +79,8 @@ func (s *jsonScanner) value(keep bool) ([]byte, error) {
 		case escaped:
 			escaped = false
 		case quoted:
-			escaped, quoted = b == '\\', b != '"'
+			escaped = b == '\\'
+			quoted = b != '"'
 		case depth == 0 && size > 0 && bytes.IndexByte([]byte(",]} \t\r\n"), b) >= 0: // after a number or a word
 			return s.kept, s.in.UnreadByte()
 		case b == '"':
@@ -156,7 +160,8 @@ func (s *jsonScanner) item(item func(line int, text []byte) error) error {
 
 // jsonLines is the jsonItems of a record in each line. Unlike the others it can go on after a malformed one.
 func (p *Plan) jsonLines(text io.Reader, item func(int, []byte) error) error {
-	lines, number := sheet.Lines(text), 0
+	lines := sheet.Lines(text)
+	number := 0
 	for ; lines.Scan(); p.memory.next() {
 		number++
 		if line := bytes.TrimRight(lines.Bytes(), " \t\r\n"); len(line) > 0 {

@@ -31,7 +31,9 @@ func (t surveyor) tallyTyped(c *column, line int) {
 		return
 	}
 	kind := cell.Value.Kind()
-	if k.all, k.counts[kind] = k.all+1, k.counts[kind]+1; k.counts[kind] == 1 {
+	k.all++
+	k.counts[kind]++
+	if k.counts[kind] == 1 {
 		k.lines[kind] = line
 	}
 	if t.worksheet { // its header and its texts are judged by how the cells are written
@@ -69,7 +71,8 @@ func (k *kindTally) usual() (usual value.Kind, cells int) {
 	var counts [len(k.counts)]int
 	for kind, n := range k.counts {
 		kind := k.widened(value.Kind(kind))
-		if counts[kind] += n; counts[kind] > cells {
+		counts[kind] += n
+		if counts[kind] > cells {
 			usual, cells = kind, counts[kind]
 		}
 	}

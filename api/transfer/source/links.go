@@ -19,7 +19,8 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 	name := t.linkSpace()
 	row := 0
 	return t.each(text, func(line int, cells []sheet.Cell) error {
-		if row++; t.checkCells(line) != nil {
+		row++
+		if t.checkCells(line) != nil {
 			return nil
 		}
 		stored := t.linkCells(cells)
@@ -27,7 +28,10 @@ func (t *table) readLinks(text io.Reader, sink Sink) error {
 			keys, _ = t.appendLinked(keys[:0], c, cells) // a bad line has none
 			for _, key := range keys {
 				r.Reset(record.Relationship, line)
-				r.Table, r.Row, r.To, r.Names = name, row, key, append(r.Names, c.linkType)
+				r.Table = name
+				r.Row = row
+				r.To = key
+				r.Names = append(r.Names, c.linkType)
 				r.LinkCells = stored
 				if err := c.implied.give(sink, &end, line, key); err != nil {
 					return err
@@ -50,7 +54,10 @@ func (t *table) readOldLinks(text io.Reader, sink Sink) error {
 		for at := range t.links {
 			if old := t.oldLinks(at, cells); old != nil && !old.Partial {
 				r.Reset(record.Relationship, line)
-				r.Table, r.Row, r.Names, r.Replaces = name, row, append(r.Names, old.Type), old
+				r.Table = name
+				r.Row = row
+				r.Names = append(r.Names, old.Type)
+				r.Replaces = old
 				r.LinkCells = t.linkCells(cells)
 				if err := sink.Record(&r); err != nil {
 					return err
@@ -146,7 +153,8 @@ func (t *table) commonLabel(named string) string {
 func (t *table) typeLinks() {
 	for _, link := range t.links {
 		c := t.columns[link.at]
-		if link.typ = (record.Type{Kind: c.typ.Kind}); c.property == "" {
+		link.typ = record.Type{Kind: c.typ.Kind}
+		if c.property == "" {
 			t.plan.IgnoredLink = c.name
 		}
 		if k := &c.kinds; k.counts[value.KindList] > 0 && !k.otherItems && k.counts[value.KindList]+k.counts[value.KindInt] == k.all {
@@ -216,7 +224,9 @@ func (t *table) checkLinks(line int, cells []sheet.Cell) *record.Fault {
 
 // checkEnds refuses to create a node for a list of ends. If both are lists, they are keys of several parts, as NetworkX has them.
 func (t *table) checkEnds(line int) *record.Fault {
-	from, to, c := t.cells[t.from.at].Value, t.cells[t.to.at].Value, t.to
+	from := t.cells[t.from.at].Value
+	to := t.cells[t.to.at].Value
+	c := t.to
 	if isCollection(from) {
 		c = t.from
 	}

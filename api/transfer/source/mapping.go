@@ -43,7 +43,8 @@ func (p *Plan) addTables() (first error) {
 	run(bySurveyor(surveyor.settleValues), (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
 	run((*table).findTargets, refuseRivalLinks)
-	if p.tables = all; first != nil {
+	p.tables = all
+	if first != nil {
 		return first
 	}
 	for _, t := range p.tables {
@@ -110,7 +111,8 @@ func (t *table) takeNameColumns() {
 	edges := t.roles().listsEdges()
 	if c := t.column(t.given.one("label-column")); c != nil && (!edges || t.key != nil) {
 		t.use("label-column")
-		if c.property = ""; !slices.Contains(t.labelColumns, c) {
+		c.property = ""
+		if !slices.Contains(t.labelColumns, c) {
 			t.labelColumns = append(t.labelColumns, c)
 		}
 	}
@@ -152,7 +154,8 @@ func (t *table) takeEnd(option string, end **column, likely *column) (err error)
 	case t.plain && t.column(text) != nil:
 		*end = t.column(text)
 	case t.plain && likely != nil:
-		*end, likely.target = likely, text
+		*end = likely
+		likely.target = text
 	case t.plain && t.ownOption(option):
 		return &OptionError{option, text, "write COLUMN:LABEL or COLUMN:LABEL.KEY"}
 	default:
@@ -199,7 +202,8 @@ func (t *table) settle() error {
 	case t.from == nil && t.plain && t.labels == nil:
 		return errors.New("the header has neither :ID nor :LABEL, and there is no file name to take a label from: say --label LABEL")
 	case t.from != nil:
-		t.from.property, t.to.property = "", ""
+		t.from.property = ""
+		t.to.property = ""
 	}
 	if t.key != nil && t.plain {
 		t.key.space = t.labels[0]
@@ -265,7 +269,8 @@ func (t *table) settleMerge() error {
 	case t.mergeKey() != "" && t.plain && t.given.one("id") == "":
 		return fmt.Errorf("the table stores no column %s to merge its nodes by: give each file its own key, as in --merge=%sCOLUMN", t.mergeKey(), t.optionScope())
 	case t.key != nil && t.key.property != "":
-		if t.mergeProperty = t.key.property; t.mergesByNeptuneID() && t.mergeProperty != "id" {
+		t.mergeProperty = t.key.property
+		if t.mergesByNeptuneID() && t.mergeProperty != "id" {
 			return errors.New("the file has both ~id and id, so an earlier import may have stored ~id as _id or as id: " +
 				"say --column '~id:string:_id', or --column '~id:string:id' with --column id:string:PROPERTY")
 		}
@@ -293,8 +298,10 @@ func (t *table) findTargets() error {
 		case other != nil && (other.key == nil || property != "" && sheet.Fold(property) != sheet.Fold(other.key.property)):
 			return fmt.Errorf("%s refers to %s, but that is not the id of %s: name the column there with --id", c.name, cmp.Or(c.target, label), other.Name)
 		case other != nil:
-			c.endLabel, c.namedKey = other.commonLabel(label), other.key
-			if c.space = other.key.space; t.createsEnds {
+			c.endLabel = other.commonLabel(label)
+			c.namedKey = other.key
+			c.space = other.key.space
+			if t.createsEnds {
 				c.implied = &impliedNode{other.labels, other.key.property, other.key.storedType().Kind == value.KindInt}
 			}
 			l := Lookup{record.StoredSpace(c.space), c.endLabel, other.key.property}
@@ -325,7 +332,8 @@ func (t *table) imply(c *column, label, property string) {
 
 func (t *table) lookUp(c *column, l Lookup) {
 	l.Space = fmt.Sprintf("%s in the database, by %s", cmp.Or(l.Label, "all nodes"), cmp.Or(l.Property, "the property id or "+cmp.Or(l.Label, "<label>")+"Id"))
-	if c.space = l.Space; !slices.Contains(t.plan.Lookups, l) {
+	c.space = l.Space
+	if !slices.Contains(t.plan.Lookups, l) {
 		t.plan.Lookups = append(t.plan.Lookups, l)
 	}
 	if l.Property == "" {

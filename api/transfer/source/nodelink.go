@@ -36,7 +36,8 @@ func (e *elementTally) add(object value.Value) {
 }
 
 func isEdgeElement(element value.Value) bool {
-	data, group := record.Field(element, "data"), textOf(element, "group")
+	data := record.Field(element, "data")
+	group := textOf(element, "group")
 	return group == "edges" || group != "nodes" && !record.Field(data, "source").IsNull() && !record.Field(data, "target").IsNull()
 }
 
@@ -57,7 +58,8 @@ func (in *input) addElements(items jsonItems, found elementTally, names []string
 	if others := slices.DeleteFunc(names, func(name string) bool { return name == "data" || name == "group" }); len(others) > 0 {
 		in.note("left out: the fields %.200q of Cytoscape's elements; only data is read", others)
 	}
-	if in.unwrapped = true; found.nodes == 0 || found.edges == 0 {
+	in.unwrapped = true
+	if found.nodes == 0 || found.edges == 0 {
 		return in.addCollection(elementData(items, found.edges > 0))
 	}
 	for _, name := range []string{"nodes", "edges"} {
@@ -112,7 +114,8 @@ func (t roleFinder) numberNodes() {
 		return
 	}
 	records := t.typed
-	t.names, t.numbered = append(t.names, positionField), true
+	t.names = append(t.names, positionField)
+	t.numbered = true
 	t.typed = func(text io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
 		position := int64(-1)
 		return records(text, func(line int, cells []Cell) error {
@@ -129,7 +132,9 @@ func (t roleFinder) numberNodes() {
 func (t roleFinder) hidePosition() {
 	if t.numbered {
 		c := t.columns[len(t.names)-1]
-		c.property, c.typ, c.declared = "", record.Type{Kind: value.KindInt}, true
+		c.property = ""
+		c.typ = record.Type{Kind: value.KindInt}
+		c.declared = true
 	}
 }
 

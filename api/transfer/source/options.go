@@ -73,7 +73,8 @@ func (e *OptionError) Error() string { return fmt.Sprintf("--%s %s: %s", e.Name,
 
 // of returns the options that concern one of the files: first those for all, then its own. written has them with their FILE=.
 func (g Given) of(file File) (found, written Given, err error) {
-	found, written = Given{}, Given{}
+	found = Given{}
+	written = Given{}
 	for _, option := range Options {
 		var all, own, scopedTexts []string
 		for _, text := range g[option.Name] {
@@ -81,7 +82,8 @@ func (g Given) of(file File) (found, written Given, err error) {
 			case !strings.Contains(text, "="):
 				all = append(all, text)
 			case named:
-				own, scopedTexts = append(own, rest), append(scopedTexts, text)
+				own = append(own, rest)
+				scopedTexts = append(scopedTexts, text)
 			}
 		}
 		found[option.Name], written[option.Name] = slices.Concat(all, own), slices.Concat(all, scopedTexts)
@@ -193,11 +195,15 @@ func (in *input) useMergeOptions(hasLabels, hasFirstLabel, hasLinks bool) error 
 
 // applyMergeOptions applies them to a record. hasLabels says that the file gives the node labels.
 func (in *input) applyMergeOptions(r *record.Record, hasLabels bool) {
-	empty, labels := in.given.one("empty"), in.given.one("old-labels")
-	r.KeepsLinks, r.OnlyLinks = in.given.one("old-links") == "keep", slices.Contains(in.given["link"], none)
+	empty := in.given.one("empty")
+	labels := in.given.one("old-labels")
+	r.KeepsLinks = in.given.one("old-links") == "keep"
+	r.OnlyLinks = slices.Contains(in.given["link"], none)
 	r.ByEnds = slices.Contains(in.given["relationship-key"], none)
-	r.ChecksLabels, r.DeletesLabels = hasLabels && labels == "", hasLabels && labels == "delete"
-	if r.DeletesEmpty = empty == "delete"; !in.plan.Merge || empty == "keep" {
+	r.ChecksLabels = hasLabels && labels == ""
+	r.DeletesLabels = hasLabels && labels == "delete"
+	r.DeletesEmpty = empty == "delete"
+	if !in.plan.Merge || empty == "keep" {
 		r.Empty = r.Empty[:0]
 	}
 }

@@ -144,7 +144,9 @@ func NewPlan(files []File, given Given) (*Plan, error) { return NewPlanWithin(fi
 // time, grow is asked for the memory of a record before it is parsed, and for none as a checkpoint within a long one. Its error ends the reading.
 func NewPlanWithin(files []File, given Given, grow func(bytes int64) error) (*Plan, error) {
 	p := &Plan{memory: newRecordMemory(grow), files: len(files), used: map[givenValue]bool{}, noted: map[string]bool{}, written: map[string][]*record.OldLinks{}, Merge: given.merges()}
-	p.given, p.named, p.partitions = given, slices.Clone(files), partitionKinds(files)
+	p.given = given
+	p.named = slices.Clone(files)
+	p.partitions = partitionKinds(files)
 	for _, file := range files {
 		in := &input{File: file, plan: p}
 		var err error
@@ -217,7 +219,8 @@ func (in *input) add() error {
 func (in *input) chooseSheet() (chosen bool) {
 	for i, name := range in.given["sheet"] {
 		if in.Sheet != "" && strings.EqualFold(name, in.Sheet) {
-			chosen, in.plan.used[givenValue{"sheet", in.written["sheet"][i]}] = true, true
+			chosen = true
+			in.plan.used[givenValue{"sheet", in.written["sheet"][i]}] = true
 		}
 	}
 	return chosen
@@ -299,7 +302,8 @@ func (p *Plan) addNote(note string) {
 	case len(p.Notes) == maxNotes:
 		p.Notes = append(p.Notes, "there are more notes, which may tell of more that is left out: import fewer files at once to see them")
 	default:
-		p.Notes, p.noted[note] = append(p.Notes, note), true
+		p.Notes = append(p.Notes, note)
+		p.noted[note] = true
 	}
 }
 

@@ -21,7 +21,8 @@ type preview struct {
 // sample notes the values of a row.
 func (t *table) sample(cells []sheet.Cell) {
 	p := &t.preview
-	if p.sampled++; p.sampled > sampledRows || !t.plain || !t.listsColumns() {
+	p.sampled++
+	if p.sampled > sampledRows || !t.plain || !t.listsColumns() {
 		return
 	}
 	for at, samples := range p.samples {

@@ -39,7 +39,8 @@ func (t headerProof) check() error {
 	}
 	ask := func(column int, format string, arguments ...any) error {
 		fault := record.Faultf(t.layout.HeaderLine, column, format, arguments...)
-		if fault.Message += ": say --header-line with the line of the header, or give the names of all columns with --names"; t.typed == nil && (len(t.names) == 1 || t.layout.Separator == '\t') {
+		fault.Message += ": say --header-line with the line of the header, or give the names of all columns with --names"
+		if t.typed == nil && (len(t.names) == 1 || t.layout.Separator == '\t') {
 			fault.Message += "; a list of edges needs --format edgelist, and other columns between spaces --delimiter space"
 		}
 		return fault

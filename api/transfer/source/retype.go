@@ -52,7 +52,8 @@ func (p *Plan) families() (families [][]member) {
 			}
 			at, known := places[property{o, c.property}]
 			if !known {
-				at, families = len(families), append(families, nil)
+				at = len(families)
+				families = append(families, nil)
 				places[property{o, c.property}] = at
 			}
 			families[at] = append(families[at], member{t, c})
@@ -254,7 +255,8 @@ func (p *Plan) adoptTypesOfEnds(stored func(Owner, []string) (map[string][]value
 			key := [2]string{c.implied.labels[0], c.implied.property}
 			if _, asked := isText[key]; !asked {
 				kinds, err := stored(Owner{Name: key[0]}, []string{key[1]})
-				if isText[key] = slices.Equal(kinds[key[1]], []value.Kind{value.KindString}); err != nil {
+				isText[key] = slices.Equal(kinds[key[1]], []value.Kind{value.KindString})
+				if err != nil {
 					return err
 				}
 			}

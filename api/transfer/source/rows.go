@@ -45,7 +45,8 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 		var cells []sheet.Cell
 		if cells, err = r.Next(); err == nil {
 			if t.marked && cells[t.id.at].Quoted {
-				if ended = true; r.Unterminated { // its last cell may be cut
+				ended = true
+				if r.Unterminated { // its last cell may be cut
 					return bad(record.Faultf(r.Line, 0, "the export is incomplete: its last line has no end"))
 				}
 			}
@@ -71,7 +72,9 @@ func (t *table) readRows(text io.Reader, sink Sink) error {
 	return t.each(text, func(line int, cells []sheet.Cell) error {
 		r.Reset(record.Node, line)
 		row++
-		r.Table, r.Row, r.MergeKey = name, row, t.mergeProperty
+		r.Table = name
+		r.Row = row
+		r.MergeKey = t.mergeProperty
 		if fault := t.convert(&r, cells); fault != nil {
 			return sink.Fault(fault)
 		}
@@ -103,7 +106,10 @@ func (n *impliedNode) give(sink Sink, r *record.Record, line int, key record.Key
 		return nil
 	}
 	r.Reset(record.Node, line)
-	r.Implied, r.Key, r.Names, r.MergeKey = true, key, append(r.Names, n.labels...), n.property
+	r.Implied = true
+	r.Key = key
+	r.Names = append(r.Names, n.labels...)
+	r.MergeKey = n.property
 	v := value.String(key.Text)
 	if n.integer {
 		if number, err := strconv.ParseInt(key.Text, 10, 64); err == nil {
@@ -150,7 +156,8 @@ func (t *table) convert(r *record.Record, cells []sheet.Cell) *record.Fault {
 
 func (t *table) takeNode(r *record.Record, cells []sheet.Cell) *record.Fault {
 	if t.key != nil {
-		if r.Key = t.keyIn(t.key, cells); r.Key.Text == "" {
+		r.Key = t.keyIn(t.key, cells)
+		if r.Key.Text == "" {
 			return record.Faultf(r.Line, r.Key.Column, "%s is empty, but it is the node's id", t.key.name)
 		}
 	}
@@ -176,7 +183,8 @@ func appendLabels(labels []string, text, separator string) []string {
 		}
 	}
 	for label := range strings.SplitSeq(text, separator) {
-		if label = strings.TrimSpace(label); label != "" {
+		label = strings.TrimSpace(label)
+		if label != "" {
 			labels = append(labels, label)
 		}
 	}
@@ -184,8 +192,11 @@ func appendLabels(labels []string, text, separator string) []string {
 }
 
 func (t *table) takeRelationship(r *record.Record, cells []sheet.Cell) *record.Fault {
-	r.Kind, r.From, r.To = record.Relationship, t.keyIn(t.from, cells), t.keyIn(t.to, cells)
-	if r.Names = append(r.Names, cmp.Or(t.cell(t.typeColumn, cells), t.relationshipType)); r.Names[0] == "" {
+	r.Kind = record.Relationship
+	r.From = t.keyIn(t.from, cells)
+	r.To = t.keyIn(t.to, cells)
+	r.Names = append(r.Names, cmp.Or(t.cell(t.typeColumn, cells), t.relationshipType))
+	if r.Names[0] == "" {
 		return record.Faultf(r.Line, t.typeColumn.at+1, "the relationship has no type")
 	}
 	if t.typed != nil && t.createsEnds {
@@ -196,7 +207,8 @@ func (t *table) takeRelationship(r *record.Record, cells []sheet.Cell) *record.F
 
 func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fault {
 	for _, c := range t.properties {
-		isNull, isBlank := t.isNull(c, cells[c.at]), t.isPlainText() && cells[c.at].Text == ""
+		isNull := t.isNull(c, cells[c.at])
+		isBlank := t.isPlainText() && cells[c.at].Text == ""
 		if t.plan.Merge && (isNull || isBlank) && !t.isAbsent(c) {
 			r.Empty = append(r.Empty, c.property)
 		}
@@ -217,7 +229,8 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 	if t.plan.Merge {
 		saysNothing := func(c *column) bool { return t.isAbsent(c) || t.cell(c, cells) == "" && t.given.one("empty") == "keep" }
 		t.applyMergeOptions(r, r.Kind == record.Node && t.labelColumns != nil && !slices.ContainsFunc(t.labelColumns, saysNothing))
-		if r.HasAnyType = t.typeColumn != nil; r.Kind == record.Relationship && t.key != nil { // in a table of a whole graph, each type has its own columns
+		r.HasAnyType = t.typeColumn != nil
+		if r.Kind == record.Relationship && t.key != nil { // in a table of a whole graph, each type has its own columns
 			r.MergeKey = firstKey(r, t.relationshipProperties)
 		}
 		for at := range t.links {

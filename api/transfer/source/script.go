@@ -95,7 +95,8 @@ func (r *scriptReader) statement(s parse.ScriptStatement, part TransactionPart) 
 		}
 	}
 	if rest, found := strings.CutPrefix(s.Text, "UNWIND $rows AS "); found && r.rows != "" {
-		s.Text, r.rows = "UNWIND "+r.rows+" AS "+rest, ""
+		s.Text = "UNWIND " + r.rows + " AS " + rest
+		r.rows = ""
 	}
 	translated, why := r.translate(s.Text)
 	if why != "" {
@@ -114,8 +115,10 @@ func (r *scriptReader) statement(s parse.ScriptStatement, part TransactionPart) 
 			case part.Whole && !r.begins && (r.record.Kind == record.Schema || r.afterSchema):
 				return needsSession(s.Line, "the transaction mixes statements that one step cannot hold")
 			}
-			r.record.BeginsStep, r.record.Whole = r.begins, part.Whole
-			r.begins, r.afterSchema = false, r.record.Kind == record.Schema
+			r.record.BeginsStep = r.begins
+			r.record.Whole = part.Whole
+			r.begins = false
+			r.afterSchema = r.record.Kind == record.Schema
 			if err := give(r.sink, &r.record, fault); err != nil {
 				return err
 			}
@@ -197,7 +200,8 @@ func takeDirective(r *record.Record, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if r.ID = ownID(keyText(directive)); textOf(directive, "type") == "relationship" {
+	r.ID = ownID(keyText(directive))
+	if textOf(directive, "type") == "relationship" {
 		r.Creates = record.Relationship
 	}
 	_, err = takeJSONProperties(r, record.Field(directive, "parameters"), record.Field(directive, "types"))

@@ -34,7 +34,9 @@ func (s *spellings) add(line int, text string, mark byte) {
 	if fraction == "" || !strings.HasSuffix(before, string(cmp.Or(mark, '.'))) {
 		return
 	}
-	switch s.lengths, s.broken = s.lengths|1<<len(fraction), s.broken || strings.Trim(fraction, "0") != ""; {
+	s.lengths |= 1 << len(fraction)
+	s.broken = s.broken || strings.Trim(fraction, "0") != ""
+	switch {
 	case strings.Trim(before, "-0123456789.,") != "": // a worksheet shows it with a unit
 	case fraction == "0":
 		s.whole.Note(line, text)
@@ -138,6 +140,7 @@ func (t surveyor) keepAsWritten(c *column, why string) {
 	if c.typ.Kind != value.KindFloat && c.kinds.counts[value.KindFloat] == 0 {
 		number = "long"
 	}
-	c.asWritten, c.typ = true, stringType
+	c.asWritten = true
+	c.typ = stringType
 	t.note("%s is text, because %s; --column %[1]s:%[3]s converts it", c.name, why, number)
 }

@@ -26,12 +26,14 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 	if t.typed != nil && !t.worksheet || t.exported {
 		return row
 	}
-	key, names := t.roles().likelyKey(), make([]string, len(t.names))
+	key := t.roles().likelyKey()
+	names := make([]string, len(t.names))
 	for at, name := range t.names {
 		names[at] = bareName(name)
 	}
 	slices.Sort(names)
-	mayHaveTotals, skips := t.surveyor().mayHaveTotals(), t.given.one("totals") == "skip"
+	mayHaveTotals := t.surveyor().mayHaveTotals()
+	skips := t.given.one("totals") == "skip"
 	var first []bool // by column, whether the first row has a figure
 	return func(line int, cells []sheet.Cell) error {
 		isApart := t.isApart && first != nil
@@ -44,7 +46,8 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 			return row(line, cells)
 		}
 		at, alone := findTotals(cells[:len(names)], key)
-		switch t.lastLine = line; {
+		t.lastLine = line
+		switch {
 		case skips && (alone || line == t.lineOfSums):
 			t.note("left out: line %d, which has totals", line)
 			return nil
@@ -98,7 +101,8 @@ func (s *sum) add(line int, text string) {
 		s.above[i] += s.last[i]
 		s.last[i], _ = strconv.ParseFloat(sheet.Style{Decimal: mark}.Plain(value.KindFloat, text), 64) // 0 for no number
 	}
-	if s.lastLine = line; s.last != [2]float64{} {
+	s.lastLine = line
+	if s.last != [2]float64{} {
 		s.terms++
 	}
 }
@@ -114,9 +118,14 @@ func (t surveyor) findSums() error {
 	if t.Head != nil || !t.mayHaveTotals() || !slices.ContainsFunc(t.columns, func(c *column) bool { return c.sum.endsIn(t.lastLine) && c != t.roles().likelyKey() }) {
 		return nil
 	}
-	t.lineOfSums, t.rows = t.lastLine, 0
+	t.lineOfSums = t.lastLine
+	t.rows = 0
 	for _, c := range t.columns {
-		c.findings, c.quoting, c.kinds, c.spellings, c.tally = findings{}, quoting{}, kindTally{}, spellings{}, sheet.Tally{}
+		c.findings = findings{}
+		c.quoting = quoting{}
+		c.kinds = kindTally{}
+		c.spellings = spellings{}
+		c.tally = sheet.Tally{}
 	}
 	return t.tally(t.scan)
 }
@@ -126,7 +135,8 @@ func (t surveyor) findSums() error {
 func findTotals(cells []sheet.Cell, key *column) (found int, alone bool) {
 	found, isFirst := -1, true
 	for at, cell := range cells {
-		text, isKey := cell.Text, key != nil && at == key.at
+		text := cell.Text
+		isKey := key != nil && at == key.at
 		if !isFirst && !isKey && len(text) > longestTotals {
 			continue
 		} else if len(text) > longestTotals {

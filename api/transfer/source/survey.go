@@ -66,7 +66,8 @@ func (t surveyor) surveyText(text io.Reader) (err error) {
 		t.layout.Alone = '\t'
 	}
 	if t.edgeListed {
-		t.layout.HasComments, t.layout.AsksAboutTabs = true, t.layout.Separator == 0
+		t.layout.HasComments = true
+		t.layout.AsksAboutTabs = t.layout.Separator == 0
 		t.layout.Separator = cmp.Or(t.layout.Separator, sheet.Spaces)
 		if t.layout.Names == nil && t.layout.HeaderLine == 0 {
 			t.layout.Names = t.names
@@ -76,7 +77,9 @@ func (t surveyor) surveyText(text io.Reader) (err error) {
 	if err != nil {
 		return err
 	}
-	t.layout.Separator, t.layout.HeaderLine, t.names = r.Separator, r.Line, r.Header
+	t.layout.Separator = r.Separator
+	t.layout.HeaderLine = r.Line
+	t.names = r.Header
 	if r.Unterminated && t.layout.Names == nil && len(r.Header) == 1 && t.given.one("encoding") != "" {
 		return fmt.Errorf("read as %s, the file has no line end: check --encoding, as UTF-16 has the two byte orders utf-16le and utf-16be", t.given.one("encoding"))
 	}
@@ -109,16 +112,19 @@ func (t surveyor) tally(each func(rowFunc) error) error {
 		return !t.isPlainText() && (c.property == "" || c.declared && !slices.Contains(styled, c.typ.Kind))
 	})
 	for _, c := range t.columns {
-		c.tally.Given, c.tally.Exact = t.given.style(), t.dialect != neo4jAdmin
+		c.tally.Given = t.given.style()
+		c.tally.Exact = t.dialect != neo4jAdmin
 	}
-	types, names := t.column("type"), map[string]bool{}
+	types := t.column("type")
+	names := map[string]bool{}
 	for _, name := range t.names {
 		names[name] = name != ""
 	}
 	return each(func(line int, cells []sheet.Cell) error {
 		t.sample(cells)
 		t.firstLine = cmp.Or(t.firstLine, line)
-		if t.rows++; len(open) == 0 && !t.plain {
+		t.rows++
+		if len(open) == 0 && !t.plain {
 			return io.EOF
 		}
 		for _, c := range open {
@@ -144,7 +150,8 @@ func (t surveyor) tallyCell(c *column, line int, cell sheet.Cell) {
 		return
 	}
 	text := strings.TrimSpace(cell.Text)
-	switch c.spaced = c.spaced || cell.Quoted && t.typed == nil && text != cell.Text; {
+	c.spaced = c.spaced || cell.Quoted && t.typed == nil && text != cell.Text
+	switch {
 	case text == "":
 		c.empty++
 	case slices.Contains(t.nulls, text):
@@ -173,7 +180,8 @@ func (t surveyor) checkUnsurveyed(line int, cells []sheet.Cell) *record.Fault {
 	}
 	surveyed := *t.table
 	for _, c := range t.columns {
-		cell, isText := cells[c.at], c.typ.Kind == value.KindString
+		cell := cells[c.at]
+		isText := c.typ.Kind == value.KindString
 		if c.property == "" && !t.hasKeys(c) || c.declared && !t.plain && !slices.Contains(styled, c.typ.Kind) || isText && c.tally.Cells() > 0 && !cell.Quoted && cell.Text != missingInR {
 			continue
 		}
@@ -226,20 +234,24 @@ func (t surveyor) settleTypes() error {
 		if c.spaced && kind != value.KindString {
 			kind, why = value.KindString, "quotes keep a space in a value"
 		}
-		switch c.plain = c.tally.Style().Plain; {
+		c.plain = c.tally.Style().Plain
+		switch {
 		case t.typed != nil && !c.declared:
-			c.typ, c.plain = record.Type{Kind: c.kinds.common(t.worksheet)}, sheet.Style{Decimal: '.'}.Plain
+			c.typ = record.Type{Kind: c.kinds.common(t.worksheet)}
+			c.plain = sheet.Style{Decimal: '.'}.Plain
 			continue
 		case t.typed != nil && slices.Contains(styled, c.typ.Kind):
 			t.use("decimal")
 			t.use("dates")
 		case !c.declared:
-			if c.typ = (record.Type{Kind: kind}); why != "" {
+			c.typ = record.Type{Kind: kind}
+			if why != "" {
 				t.note("%s is text, because %s", c.name, why)
 			}
 		}
 		fault := t.doubtStyle(c)
-		if doubt = joinQuestions(doubt, fault); fault == nil && !c.declared && isNumber(c.typ.Kind) {
+		doubt = joinQuestions(doubt, fault)
+		if fault == nil && !c.declared && isNumber(c.typ.Kind) {
 			undoubted = append(undoubted, c)
 		}
 	}

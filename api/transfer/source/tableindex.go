@@ -27,7 +27,8 @@ func (p *Plan) keyedBeside(t *table) []*table {
 				continue
 			}
 			kind := [2]string{o.labels[0], o.key.name}
-			if counts[kind]++; counts[kind] <= 2 { // one of them may be t
+			counts[kind]++
+			if counts[kind] <= 2 { // one of them may be t
 				x.keyed = append(x.keyed, o)
 			}
 		}

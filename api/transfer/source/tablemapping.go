@@ -59,8 +59,10 @@ func (t *table) mapping() TableMapping {
 		m.LabelColumn = t.labelColumns[0].name
 	}
 	if t.from != nil && t.to != nil {
-		m.From, m.To = &Link{Column: t.from.name, Target: t.from.target}, &Link{Column: t.to.name, Target: t.to.target}
-		if m.Type = t.relationshipType; t.typeColumn != nil {
+		m.From = &Link{Column: t.from.name, Target: t.from.target}
+		m.To = &Link{Column: t.to.name, Target: t.to.target}
+		m.Type = t.relationshipType
+		if t.typeColumn != nil {
 			m.TypeColumn = t.typeColumn.name
 		}
 	}

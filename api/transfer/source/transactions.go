@@ -84,15 +84,21 @@ func (t *Transactions) Add(s *parse.ScriptStatement) (part TransactionPart, err 
 		if err := t.command(word[1], s); err != nil {
 			return part, err
 		}
-		s.Text, s.Line, s.Column = s.Text[len(word[0]):], s.Line+strings.Count(word[0], "\n"), 1
+		s.Text = s.Text[len(word[0]):]
+		s.Line += strings.Count(word[0], "\n")
+		s.Column = 1
 	}
 	if err := s.CheckTransactionWord(); err != nil || s.Text == "" {
 		return part, err
 	}
-	if part.BeginsStep, t.boundary = t.boundary, false; t.line == 0 {
+	part.BeginsStep = t.boundary
+	t.boundary = false
+	if t.line == 0 {
 		return part, nil
 	}
-	t.statements, t.bytes, t.content = t.statements+1, t.bytes+len(s.Text), t.content|contentOf(s.Text)
+	t.statements++
+	t.bytes = t.bytes + len(s.Text)
+	t.content = t.content | contentOf(s.Text)
 	t.marked = t.marked || strings.Contains(s.Text, dumpMarker)
 	switch {
 	case t.content == dumpBatch && t.bytes > minDumpBytes, t.content == schemaCreation, t.marked && t.content&schemaRemoval == 0:
@@ -107,7 +113,8 @@ func (t *Transactions) Add(s *parse.ScriptStatement) (part TransactionPart, err 
 }
 
 func (t *Transactions) command(name string, s *parse.ScriptStatement) error {
-	switch name = strings.ToLower(name); {
+	name = strings.ToLower(name)
+	switch {
 	case name == "begin" && t.line == 0:
 		*t = Transactions{line: s.Line, boundary: true}
 	case name == "commit" && t.line != 0:

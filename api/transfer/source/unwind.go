@@ -35,7 +35,8 @@ func divideUnwind(text string) []string {
 	}
 	var parts []string
 	for _, cut := range append(cuts, end) {
-		parts, from = append(parts, "UNWIND ["+text[from:cut]+text[end:]), cut+1
+		parts = append(parts, "UNWIND ["+text[from:cut]+text[end:])
+		from = cut + 1
 	}
 	return parts
 }
@@ -43,7 +44,9 @@ func divideUnwind(text string) []string {
 // cutList returns positions of commas between the items of the list that begins at from, about unwindBytes apart, and that of its
 // closing bracket; -1 if there is none, or if the list has a comment.
 func cutList(text string, from int) (cuts []int, end int) {
-	depth, quote, last := 0, byte(0), from
+	depth := 0
+	quote := byte(0)
+	last := from
 	for i := from; i < len(text); i++ {
 		switch c := text[i]; {
 		case quote != 0 && c == '\\' && quote != '`':

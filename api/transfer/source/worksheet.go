@@ -20,7 +20,9 @@ func (t *table) findWorksheetHeader() error {
 	t.use("header-line")
 	t.use("names")
 	t.use("totals")
-	t.worksheet, t.layout.HeaderLine, t.names = true, given.HeaderLine, make([]string, max(t.Table.Width, len(given.Names)))
+	t.worksheet = true
+	t.layout.HeaderLine = given.HeaderLine
+	t.names = make([]string, max(t.Table.Width, len(given.Names)))
 	if given.Names != nil {
 		copy(t.names, given.Names)
 		return nil
@@ -92,20 +94,24 @@ func (t *table) worksheetTop(from int) (top []sheetRow, err error) {
 
 // worksheetRows is the typedRows of what stands below the header.
 func (t *table) worksheetRows(_ io.Reader, row func(int, []Cell) error, bad func(*record.Fault) error) error {
-	previous, left := 0, make([]bool, len(t.names)) // left: the column has left the cell of its name
+	// left: the column has left the cell of its name
+	previous := 0
+	left := make([]bool, len(t.names))
 	return t.Table.ReadCells(func(line int, cells []Cell) error {
 		if line <= t.layout.HeaderLine {
 			return nil
 		}
 		for at := range left {
-			if left[at] = left[at] || at >= len(cells) || !cells[at].FromAbove || t.layout.HeaderLine == 0; !left[at] {
+			left[at] = left[at] || at >= len(cells) || !cells[at].FromAbove || t.layout.HeaderLine == 0
+			if !left[at] {
 				cells[at] = Cell{}
 			}
 		}
 		if !slices.ContainsFunc(cells, func(cell Cell) bool { return !cell.Value.IsNull() }) {
 			return nil
 		}
-		t.isApart, previous = line > previous+1, line
+		t.isApart = line > previous+1
+		previous = line
 		heading := isHeading(cells)
 		for at, cell := range cells {
 			switch {

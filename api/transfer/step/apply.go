@@ -161,7 +161,8 @@ func (w *writer) node(end End) graph.NodeID {
 
 // statement runs a statement. One that fails is taken back, if the step is to go on and that is still possible.
 func (w *writer) statement(r *record.Record, parameters *value.Map) error {
-	before, sent := w.Draft.Savepoint(), w.PartsSent()
+	before := w.Draft.Savepoint()
+	sent := w.PartsSent()
 	node, relationship, err := w.chooseIDs(r)
 	if err != nil {
 		return err
@@ -190,7 +191,8 @@ func (w *writer) statement(r *record.Record, parameters *value.Map) error {
 // chooseIDs lets what a statement creates have the ids that it had, and returns the first ones.
 func (w *writer) chooseIDs(r *record.Record) (node, relationship uint64, err error) {
 	meta := w.Draft.Graph().Meta()
-	node, relationship = max(w.Free[graph.NodeEntity], meta.NextNode), max(w.Free[graph.RelationshipEntity], meta.NextRelationship)
+	node = max(w.Free[graph.NodeEntity], meta.NextNode)
+	relationship = max(w.Free[graph.RelationshipEntity], meta.NextRelationship)
 	switch {
 	case r.Kind == record.Schema:
 		return node, relationship, w.useUpSchemaIDs(r.ID.Or(meta.NextSchema) - meta.NextSchema)

@@ -79,7 +79,8 @@ func (b *Builder) Add(r *record.Record) {
 	if slices.Equal(b.names, r.Names) && slices.Equal(b.keys, r.Keys) {
 		b.records = append(b.records, first|sameShape)
 	} else {
-		b.names, b.keys = append(b.names[:0], r.Names...), append(b.keys[:0], r.Keys...)
+		b.names = append(b.names[:0], r.Names...)
+		b.keys = append(b.keys[:0], r.Keys...)
 		b.records = appendTexts(appendTexts(append(b.records, first), r.Names), r.Keys)
 	}
 	b.records = binary.AppendUvarint(b.records, uint64(r.ID))
@@ -144,7 +145,9 @@ func newDecoder(data []byte) (*decoder, error) {
 func (d *decoder) next(r *record.Record) (ends [2]End) {
 	first := d.records[0]
 	d.records = d.records[1:]
-	r.Kind, r.Creates, r.Values = record.Kind(first&kindBits), record.Node, r.Values[:0]
+	r.Kind = record.Kind(first & kindBits)
+	r.Creates = record.Node
+	r.Values = r.Values[:0]
 	if first&createsRelationships != 0 {
 		r.Creates = record.Relationship
 	}
@@ -167,7 +170,8 @@ func (d *decoder) next(r *record.Record) (ends [2]End) {
 
 func (d *decoder) number(from *[]byte) uint64 {
 	n, size := binary.Uvarint(*from)
-	if d.bad = d.bad || size <= 0; d.bad {
+	d.bad = d.bad || size <= 0
+	if d.bad {
 		return 0
 	}
 	*from = (*from)[size:]
@@ -179,14 +183,16 @@ func (d *decoder) value(decode func([]byte) (value.Value, []byte, error)) value.
 		return value.Null
 	}
 	v, rest, err := decode(d.records)
-	d.records, d.bad = rest, err != nil
+	d.records = rest
+	d.bad = err != nil
 	return v
 }
 
 func (d *decoder) texts(texts []string) []string {
 	for range d.number(&d.records) {
 		text := d.value(value.Decode)
-		if d.bad = d.bad || text.Kind() != value.KindString; d.bad {
+		d.bad = d.bad || text.Kind() != value.KindString
+		if d.bad {
 			return nil
 		}
 		texts = append(texts, text.Str())

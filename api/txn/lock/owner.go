@@ -67,7 +67,8 @@ func (t *Table) Statement() *Owner { return t.owner(false) }
 
 func (t *Table) owner(transaction bool) *Owner {
 	o := &Owner{table: t, transaction: transaction, sharing: !transaction}
-	o.wanted, o.held = o.few[0][:0], o.few[1][:0]
+	o.wanted = o.few[0][:0]
+	o.held = o.few[1][:0]
 	return o
 }
 
@@ -91,7 +92,8 @@ func (o *Owner) Begin() {
 
 // BeginOn is Begin, and makes a draft report its keys to the owner.
 func (o *Owner) BeginOn(draft *graph.Draft) {
-	if o.Begin(); o.strict {
+	o.Begin()
+	if o.strict {
 		draft.ReportAllLocks(o)
 	} else {
 		draft.ReportLocks(o)
@@ -158,7 +160,8 @@ func (o *Owner) Try() bool {
 	}
 	var waiting []*request
 	if o.replaces {
-		waiting, o.replaces = t.drop(o, o.kept, nil), false
+		waiting = t.drop(o, o.kept, nil)
+		o.replaces = false
 	}
 	if free && (!o.released || o.pins > 0) {
 		t.take(o, o.wanted)
@@ -167,7 +170,8 @@ func (o *Owner) Try() bool {
 		waiting = t.admitOthers(o, waiting)
 	}
 	t.wake(waiting)
-	o.wanted, o.compacted = o.wanted[:0], 0
+	o.wanted = o.wanted[:0]
+	o.compacted = 0
 	return true
 }
 
@@ -202,7 +206,8 @@ func (o *Owner) endStatement(keep bool) {
 	if o == nil {
 		return
 	}
-	o.wanted, o.waits = o.few[0][:0], waits{}
+	o.wanted = o.few[0][:0]
+	o.waits = waits{}
 	t := o.table
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -276,7 +281,8 @@ func (o *Owner) Status() Status {
 	t := o.table
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s, r := Status{Number: o.number, Held: len(o.held)}, o.waiting
+	s := Status{Number: o.number, Held: len(o.held)}
+	r := o.waiting
 	if r == nil {
 		return s
 	}

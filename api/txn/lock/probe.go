@@ -47,7 +47,8 @@ func appendProbes(probes, keys []Key) []Key {
 
 // keepProbes remembers the ends of a statement that has succeeded. It needs the table's mu.
 func (o *Owner) keepProbes() {
-	if o.probes = appendProbes(o.probes, o.held[min(o.kept, len(o.held)):]); len(o.probes) > probedEnds {
+	o.probes = appendProbes(o.probes, o.held[min(o.kept, len(o.held)):])
+	if len(o.probes) > probedEnds {
 		o.probes = slices.Clone(o.probes[len(o.probes)-probedEnds:])
 	}
 }

@@ -65,7 +65,8 @@ func (t *Table) waitsFor(r *request, o *Owner) bool {
 				return true
 			}
 			if other.waiting != nil && !seen[other] {
-				seen[other], next = true, append(next, other.waiting)
+				seen[other] = true
+				next = append(next, other.waiting)
 			}
 		}
 	}
@@ -106,7 +107,8 @@ func (t *Table) closesCycle(r *request) bool {
 				return true
 			}
 			if holder.waiting != nil && !seen[holder] {
-				seen[holder], next = true, append(next, holder.waiting)
+				seen[holder] = true
+				next = append(next, holder.waiting)
 			}
 		}
 	}

@@ -184,7 +184,8 @@ func (t *Table) keptOut(o *Owner) bool { return t.closedBy != nil && t.closedBy 
 func (t *Table) afterAttempt(r *request) []*request {
 	o := r.owner
 	first := t.alone == o && !o.waits.failedAlone
-	if o.waits.failedAlone = o.waits.failedAlone || first; !first || t.closedBy != nil || !r.alone {
+	o.waits.failedAlone = o.waits.failedAlone || first
+	if !first || t.closedBy != nil || !r.alone {
 		return t.admitOthers(o, nil)
 	}
 	t.alone, t.closedBy = nil, o
@@ -221,7 +222,8 @@ func (t *Table) runAlone(o *Owner) {
 		t.closedBy = nil
 	}
 	if t.alone != o {
-		t.alone, t.aloneSince = o, time.Now()
+		t.alone = o
+		t.aloneSince = time.Now()
 	}
 }
 

@@ -173,7 +173,8 @@ func (t *Table) take(o *Owner, keys []Key) {
 			}
 			t.exclusive[key] = o
 		}
-		o.held, o.took = append(o.held, key), cmp.Or(o.ticket, t.tickets+1)
+		o.held = append(o.held, key)
+		o.took = cmp.Or(o.ticket, t.tickets+1)
 	}
 	t.peak = max(t.peak, t.entries())
 }
@@ -193,7 +194,8 @@ func (t *Table) drop(o *Owner, from int, waiting []*request) []*request {
 			delete(t.shared, key)
 		}
 	}
-	o.held, o.kept = o.held[:from], min(o.kept, from)
+	o.held = o.held[:from]
+	o.kept = min(o.kept, from)
 	if cap(o.held) > 2*from+largeMap {
 		o.held = append([]Key(nil), o.held...)
 	}
@@ -261,7 +263,11 @@ func (t *Table) wake(list []*request) {
 		list = behind
 	}
 	if t.peak > largeMap && t.entries() <= t.peak/4 {
-		t.exclusive, t.shared, t.paired, t.queues, t.peak = fitted(t.exclusive), fitted(t.shared), fitted(t.paired), fitted(t.queues), t.entries()
+		t.exclusive = fitted(t.exclusive)
+		t.shared = fitted(t.shared)
+		t.paired = fitted(t.paired)
+		t.queues = fitted(t.queues)
+		t.peak = t.entries()
 	}
 }
 
@@ -318,7 +324,8 @@ func (t *Table) enqueue(r *request) {
 	if t.requests == nil {
 		t.requests = map[*request]struct{}{}
 	}
-	r.owner.waiting, t.requests[r] = r, struct{}{}
+	r.owner.waiting = r
+	t.requests[r] = struct{}{}
 	if r.alone {
 		t.loneRequests++
 	}

@@ -49,7 +49,8 @@ func (w *BatchedWrites) Begin(id tenancy.ID) (end func(), ok bool) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		at := slices.IndexFunc(s.began, now.Equal)
-		if s.began = slices.Delete(s.began, at, at+1); len(s.began) == 0 {
+		s.began = slices.Delete(s.began, at, at+1)
+		if len(s.began) == 0 {
 			delete(w.running, id)
 			close(s.ended)
 		}
@@ -60,7 +61,8 @@ func (w *BatchedWrites) Begin(id tenancy.ID) (end func(), ok bool) {
 func (w *BatchedWrites) Bar(id tenancy.ID, d time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if delete(w.barred, id); d == 0 {
+	delete(w.barred, id)
+	if d == 0 {
 		return
 	}
 	if w.barred == nil {

@@ -46,7 +46,8 @@ func (q *Query) BlockElsewhere() {
 // releaseSlot releases the query's slot, unless that many queries have done so. The caller holds mu.
 func (q *Query) releaseSlot(perTenant, total int) {
 	t := q.table
-	if q.slotReleased = q.tenant.blocked < perTenant && t.blocked < total; q.slotReleased {
+	q.slotReleased = q.tenant.blocked < perTenant && t.blocked < total
+	if q.slotReleased {
 		t.countBlocked(q.tenant, 1)
 		t.promote()
 	}

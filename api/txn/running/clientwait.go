@@ -53,7 +53,8 @@ func (l *Load) WatchWrite(q *Query) (done func()) {
 		return func() {}
 	}
 	q.context.arm()
-	returned, watched := make(chan struct{}), make(chan struct{})
+	returned := make(chan struct{})
+	watched := make(chan struct{})
 	stop := context.AfterFunc(&q.context, func() {
 		defer close(watched)
 		select {
@@ -63,7 +64,8 @@ func (l *Load) WatchWrite(q *Query) (done func()) {
 		}
 	})
 	return func() {
-		if close(returned); !stop() {
+		close(returned)
+		if !stop() {
 			<-watched // a late deadline must not hit the connection's next request
 		}
 	}
@@ -109,7 +111,8 @@ func (s *scheduler) beginWait(e *evaluation, now time.Time) {
 func (s *scheduler) endWait(e *evaluation) (waited time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	waited, e.wait.began = time.Since(e.wait.began), time.Time{}
+	waited = time.Since(e.wait.began)
+	e.wait.began = time.Time{}
 	if slices.ContainsFunc(s.holders, func(h holder) bool { return h.evaluation == e }) { // otherwise its slice was revoked
 		e.wait.total += waited
 	}

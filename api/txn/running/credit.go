@@ -29,7 +29,8 @@ type credit struct {
 // refill brings the bucket up to now. The caller holds mu.
 func (c *credit) refill(now time.Time) {
 	if past := min(now.Sub(c.counted), time.Hour); past > 0 {
-		c.spent, c.counted = max(0, c.spent-past*time.Duration(c.processors)/creditShare), now
+		c.spent = max(0, c.spent-past*time.Duration(c.processors)/creditShare)
+		c.counted = now
 	}
 }
 

@@ -39,7 +39,8 @@ func (e *evaluation) nextSlice() time.Duration { return min(max(headStart, e.hel
 func (e *evaluation) due(now time.Time) bool {
 	if e.began.IsZero() {
 		e.began, e.until = now, now
-		if e.ahead = !e.neverWaits && e.tenant.credit.beginHeadStart(now); e.ahead {
+		e.ahead = !e.neverWaits && e.tenant.credit.beginHeadStart(now)
+		if e.ahead {
 			e.until = now.Add(headStart)
 		}
 	}
@@ -55,7 +56,8 @@ func (e *evaluation) await(ctx context.Context, now time.Time) error {
 	}
 	length, err := e.scheduler.acquire(ctx, e, now)
 	if err != nil {
-		e.began, e.granted = time.Time{}, nil
+		e.began = time.Time{}
+		e.granted = nil
 		return err
 	}
 	if first { // many queries finish within one short slice, and rescheduling them would add about 10 %
@@ -95,5 +97,6 @@ func (e *evaluation) stop() {
 		e.endHeadStart(now)
 		e.scheduler.noteShortQuery(&e.tenant.share, now)
 	}
-	e.began, e.granted = time.Time{}, nil
+	e.began = time.Time{}
+	e.granted = nil
 }

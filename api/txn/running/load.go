@@ -162,7 +162,8 @@ func (l *Load) ArrivedInChunks(bytes int) error {
 	if l == nil || bytes >= shortReadBytes {
 		return nil
 	}
-	if l.shortReads++; l.shortReads <= freeShortReads {
+	l.shortReads++
+	if l.shortReads <= freeShortReads {
 		return nil
 	}
 	if l.tenant == nil { // the table keeps the rate only of a tenant that has memory
@@ -191,5 +192,7 @@ func (l *Load) Release() {
 	defer l.table.mu.Unlock()
 	l.table.charge(l.tenant, -l.held)
 	delete(l.table.holdingLoads, l)
-	l.tenant, l.held, l.wake = nil, 0, nil
+	l.tenant = nil
+	l.held = 0
+	l.wake = nil
 }

@@ -15,7 +15,8 @@ func (l *Load) Waits(wake func()) {
 	}
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
-	if l.wake = &wake; l.ended != nil {
+	l.wake = &wake
+	if l.ended != nil {
 		wake()
 	}
 }
@@ -53,7 +54,8 @@ func (l *Load) Evict() {
 // end keeps the first reason. The caller holds the table's lock.
 func (l *Load) end(cause error) {
 	if l.ended == nil {
-		l.ended, l.endedAt = cause, time.Now()
+		l.ended = cause
+		l.endedAt = time.Now()
 	}
 	if l.wake != nil {
 		(*l.wake)()

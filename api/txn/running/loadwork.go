@@ -26,7 +26,8 @@ func (l *Load) Describe(job, database string) {
 	}
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
-	l.owner.Job, l.owner.Database = job, database
+	l.owner.Job = job
+	l.owner.Database = database
 }
 
 // Identify names the principal of a load that began before its request was authenticated. The load then ends with that key, or with
@@ -38,7 +39,8 @@ func (l *Load) Identify(p tenancy.Principal) {
 	l.table.mu.Lock()
 	defer l.table.mu.Unlock()
 	owner := RequestOf(p)
-	l.owner.KeyID, l.owner.AuthVersion = owner.KeyID, owner.AuthVersion
+	l.owner.KeyID = owner.KeyID
+	l.owner.AuthVersion = owner.AuthVersion
 }
 
 // Pace is a checkpoint in long-running work, like Query.Pace. It returns nil when the work may continue, or the reason
@@ -235,7 +237,8 @@ func (t *Table) revokeLoad(l *Load, cause error) {
 	if l.entry == nil {
 		return
 	}
-	if t.stopLoad(l.entry, cause); !l.queried {
+	t.stopLoad(l.entry, cause)
+	if !l.queried {
 		l.end(context.Cause(l.entry.context))
 	}
 }

@@ -133,7 +133,8 @@ func (q *Query) Pace(rows uint64, memory int64) error {
 		return ErrMemory
 	}
 	now := time.Now()
-	if q.rows.Store(int64(rows)); memory > q.peak.Load() {
+	q.rows.Store(int64(rows))
+	if memory > q.peak.Load() {
 		q.peak.Store(memory)
 	}
 	if q.State() != Running {

@@ -32,7 +32,8 @@ func (e eligible) Less(i, j int) bool {
 // Swap implements heap.Interface.
 func (e eligible) Swap(i, j int) {
 	e[i], e[j] = e[j], e[i]
-	e[i].position, e[j].position = i+1, j+1
+	e[i].position = i + 1
+	e[j].position = j + 1
 }
 
 // Push implements heap.Interface.

@@ -115,7 +115,8 @@ func (r *Recent) Request(tenant tenancy.ID, now time.Time, refused bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	b := s.bucket(tenant, now)
-	if b.requests++; refused {
+	b.requests++
+	if refused {
 		b.refused++
 	}
 }
@@ -161,7 +162,8 @@ func (r *Recent) Window(end time.Time) (entries []RecentEntry) {
 			}
 		}
 		s.mu.Unlock()
-		entries, part = append(entries, part...), part[:0]
+		entries = append(entries, part...)
+		part = part[:0]
 	}
 	return entries
 }

@@ -31,7 +31,8 @@ func (r *Retained) Reserve(bytes int64) error {
 	r.table.mu.Lock()
 	defer r.table.mu.Unlock()
 	before := r.bytes
-	if r.set(bytes); bytes <= before {
+	r.set(bytes)
+	if bytes <= before {
 		return nil
 	}
 	err := r.table.overMemory(r.table.tenantEntry(r.tenant))
@@ -80,7 +81,8 @@ func (r *Retained) set(bytes int64) {
 	}
 	t := r.table
 	t.charge(t.tenantEntry(r.tenant), bytes-r.bytes)
-	if r.bytes = bytes; bytes > 0 {
+	r.bytes = bytes
+	if bytes > 0 {
 		t.retained[r] = struct{}{}
 	} else {
 		delete(t.retained, r)
@@ -114,11 +116,13 @@ func (t *Table) excess() (chosen []consumer) {
 	if over <= 0 {
 		return nil
 	}
-	share, freed := t.config.MemoryBytes/t.holding, map[*tenant]int64{}
+	share := t.config.MemoryBytes / t.holding
+	freed := map[*tenant]int64{}
 	var all []consumer
 	for _, q := range t.queries {
 		if bytes := q.heldBytes(); q.leaving || q.evicted.Load() {
-			over, freed[q.tenant] = over-bytes, freed[q.tenant]+bytes
+			over -= bytes
+			freed[q.tenant] += bytes
 			if q.evicted.Load() {
 				chosen = append(chosen, consumer{q.tenant, bytes, q.evict})
 			}
@@ -136,14 +140,17 @@ func (t *Table) excess() (chosen []consumer) {
 		}
 		chosen = append(chosen, consumer{l.tenant, l.held, l.Evict})
 		if time.Since(l.endedAt) < leavingTime {
-			over, freed[l.tenant] = over-l.held, freed[l.tenant]+l.held
+			over -= l.held
+			freed[l.tenant] += l.held
 		}
 	}
 	all = slices.DeleteFunc(all, func(h consumer) bool { return h.tenant.held <= share })
 	slices.SortFunc(all, func(a, b consumer) int { return cmp.Compare(b.bytes, a.bytes) })
 	for _, h := range all {
 		if over > 0 && h.tenant.held-freed[h.tenant] > share {
-			chosen, over, freed[h.tenant] = append(chosen, h), over-h.bytes, freed[h.tenant]+h.bytes
+			chosen = append(chosen, h)
+			over -= h.bytes
+			freed[h.tenant] += h.bytes
 		}
 	}
 	return chosen

@@ -125,7 +125,8 @@ func (s *scheduler) noteShortQuery(own *share, now time.Time) {
 func (s *scheduler) grant(now time.Time) {
 	limit, length := s.processors, maxSlice
 	if now.Before(s.reserveUntil) {
-		limit, length = max(1, limit-1), shortSlice
+		limit = max(1, limit-1)
+		length = shortSlice
 	}
 	for len(s.holders) < limit && len(s.round) > 0 {
 		first := s.round[0]

@@ -159,7 +159,8 @@ func (t *Table) enter(q *Query) (*ticket, error) {
 		return nil, err
 	}
 	owner := t.tenantEntry(q.spec.Tenant)
-	q.tenant, q.work = owner, evaluation{scheduler: &t.scheduler, tenant: owner, used: &q.used}
+	q.tenant = owner
+	q.work = evaluation{scheduler: &t.scheduler, tenant: owner, used: &q.used}
 	free := t.hasFreeSlot() && owner.running < t.config.PerTenant && len(owner.waiting) == 0
 	if !free && len(owner.waiting) >= t.config.QueuePerTenant {
 		t.counts.refused.Add(1)
@@ -249,7 +250,8 @@ func (t *Table) charge(owner *tenant, bytes int64) {
 		t.holding--
 	}
 	t.held += bytes
-	if owner.held += bytes; owner.held > 0 {
+	owner.held += bytes
+	if owner.held > 0 {
 		t.holding++
 	}
 }
@@ -384,7 +386,8 @@ func (t *Table) Figures() Figures {
 	f.LongRunning, f.LongWaiting = t.scheduler.figures()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	f.Queued, f.MemoryBytes = t.queued, t.held
+	f.Queued = t.queued
+	f.MemoryBytes = t.held
 	f.Started = t.started
 	f.Running = len(t.queries) - t.queued
 	return f

@@ -32,7 +32,8 @@ type limitedContext struct {
 
 func (c *limitedContext) begin(parent context.Context, limit TimeLimit, now time.Time) {
 	c.Context, c.cancel = context.WithCancelCause(parent)
-	c.ends, c.cause = limit.Ends, limit.Cause
+	c.ends = limit.Ends
+	c.cause = limit.Cause
 	if limit.Patience != nil {
 		limit.Patience.context = c
 	}
@@ -107,7 +108,8 @@ func (p *Pauser) Pause() (ctx context.Context, resume func()) {
 	c.paused = time.Now()
 	return c, func() {
 		c.mu.Lock()
-		c.ends, c.paused = c.ends.Add(time.Since(c.paused)), time.Time{}
+		c.ends = c.ends.Add(time.Since(c.paused))
+		c.paused = time.Time{}
 		c.mu.Unlock()
 		c.arm()
 	}

@@ -23,7 +23,8 @@ func (t *Table) Commit(transaction *Transaction, arrivedMs int64) (*writequeue.J
 	t.mu.Lock()
 	open := t.open[transaction.id.Text] == transaction
 	if open && !transaction.committing {
-		transaction.committing, transaction.arrivedMs = true, arrivedMs
+		transaction.committing = true
+		transaction.arrivedMs = arrivedMs
 	}
 	t.mu.Unlock()
 	if !open {

@@ -19,7 +19,8 @@ const (
 // ChargeTo makes transactions, and the old versions that they read, count as memory of the node's queries. replaced returns the
 // bytes of a version that the applied one does not share. Call it before the first transaction.
 func (t *Table) ChargeTo(queries *running.Table, replaced func(fsm.Place, *graph.Graph) uint64) {
-	t.queries, t.replaced = queries, replaced
+	t.queries = queries
+	t.replaced = replaced
 }
 
 // hold updates the memory of a transaction. It refuses growth beyond a bound: with a *LimitError for the tenant's,
@@ -31,7 +32,8 @@ func (t *Table) hold(transaction *Transaction, bytes int) error {
 	if t.open[transaction.id.Text] != transaction {
 		return nil // it has ended and cannot be committed
 	}
-	mine, more := t.of(transaction.place.Tenant), bytes-transaction.held
+	mine := t.of(transaction.place.Tenant)
+	more := bytes - transaction.held
 	switch {
 	case more > 0 && mine.bytes+more > MaxTenantBytes:
 		return &LimitError{fmt.Sprintf("%d MiB of memory for all open transactions of its tenant", MaxTenantBytes>>20)}

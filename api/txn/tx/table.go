@@ -63,7 +63,9 @@ func (t *Table) Open(term uint64) {
 	}
 	t.shut()
 	t.term = term
-	t.open, t.tenants, t.ended = map[string]*Transaction{}, map[tenancy.ID]*holding{}, map[string]End{}
+	t.open = map[string]*Transaction{}
+	t.tenants = map[tenancy.ID]*holding{}
+	t.ended = map[string]End{}
 }
 
 // Close ends all transactions, because leadership has moved or the node is stopping. A running step ends by itself.
@@ -80,7 +82,11 @@ func (t *Table) shut() {
 		transaction.release()
 		transaction.memory.Set(0)
 	}
-	t.term, t.open, t.tenants, t.bytes, t.ended = 0, nil, nil, 0, nil
+	t.term = 0
+	t.open = nil
+	t.tenants = nil
+	t.bytes = 0
+	t.ended = nil
 }
 
 // Begin adds a transaction. Errors are ErrGone if the table is not open for its term, ErrTooMany and ErrNodeFull.
@@ -99,7 +105,8 @@ func (t *Table) Begin(transaction *Transaction) error {
 	}
 	mine.open++
 	t.open[transaction.id.Text] = transaction
-	transaction.table, transaction.ends = t, time.Now().Add(MaxAge)
+	transaction.table = t
+	transaction.ends = time.Now().Add(MaxAge)
 	if t.queries != nil {
 		transaction.memory = t.queries.Retain(transaction.place.Tenant, func() { t.terminate(transaction, func() {}, ErrEvicted) })
 		t.measureLater()
@@ -170,7 +177,8 @@ func (t *Table) enter(id ID) (*Transaction, error) {
 func (t *Table) leave(transaction *Transaction) {
 	t.mu.Lock()
 	transaction.steps--
-	last, open := transaction.steps == 0, t.open[transaction.id.Text] == transaction
+	last := transaction.steps == 0
+	open := t.open[transaction.id.Text] == transaction
 	if last && open {
 		t.rest(transaction)
 	}
@@ -246,7 +254,8 @@ func (t *Table) remove(transaction *Transaction, end End) {
 	delete(t.open, text)
 	mine := t.of(transaction.place.Tenant)
 	mine.open--
-	transaction.copies, transaction.pinned = 0, 0
+	transaction.copies = 0
+	transaction.pinned = 0
 	t.count(mine, transaction, 0)
 	t.remember(mine, transaction.id, end)
 }

@@ -265,12 +265,14 @@ func (t *Transaction) write(ctx context.Context, q *cypher.Query, opts cypher.Op
 	ctx, cancel := context.WithTimeout(ctx, MaxBusy-t.busy)
 	defer cancel()
 	started := time.Now()
-	t.statement, t.pacer = ctx, opts.Pacer
+	t.statement = ctx
+	t.pacer = opts.Pacer
 	defer func() {
 		t.statement, t.pacer = nil, nil
 		t.busy += time.Since(started)
 	}()
-	saved, before := t.draft.Savepoint(), t.draft.Operations()
+	saved := t.draft.Savepoint()
+	before := t.draft.Operations()
 	summary, err := recovered(func() (cypher.Summary, error) { return cypher.Write(ctx, q, t.draft, opts, sink) })
 	if err == nil && check != nil {
 		err = check()

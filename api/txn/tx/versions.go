@@ -50,7 +50,8 @@ func (t *Table) chargeVersions() {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.measured, t.measuring = measured, false
+	t.measured = measured
+	t.measuring = false
 	t.measureLater()
 }
 
@@ -58,7 +59,8 @@ func (t *Table) chargeVersions() {
 func (t *Table) readers() map[fsm.Place]map[*graph.Graph][]*Transaction {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	all, youngest := map[fsm.Place]map[*graph.Graph][]*Transaction{}, time.Now().Add(MaxAge-measureEvery)
+	all := map[fsm.Place]map[*graph.Graph][]*Transaction{}
+	youngest := time.Now().Add(MaxAge - measureEvery)
 	for _, one := range t.open {
 		if one.ends.After(youngest) || one.viewBytes != nil {
 			continue

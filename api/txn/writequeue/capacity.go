@@ -25,7 +25,9 @@ var errNoRoomForEvents = errors.New("the disks have no room for the events of th
 // checkCapacity rejects a write, or its next part, that does not fit on a voter's disk or into this node's memory (R21). The write has
 // begun on base.
 func (q *writeQueue) checkCapacity(base *graph.Graph, p graph.Part) error {
-	before, on, after := base.Meta(), p.On.Meta(), p.Built.Meta()
+	before := base.Meta()
+	on := p.On.Meta()
+	after := p.Built.Meta()
 	grows := after.Bytes > before.Bytes || after.Bytes == before.Bytes && after.Capture.Bytes > before.Capture.Bytes
 	if short := q.set.config.Node.CheckDisks(); short != nil && grows {
 		return short

@@ -62,7 +62,9 @@ func (q *writeQueue) compute() *batch {
 	}
 	var last *member
 	applied := pinned.Graph
-	current, started, size := applied, time.Now(), 0
+	current := applied
+	started := time.Now()
+	size := 0
 	hasRoom := func() bool {
 		return len(b.members) < q.batchJobs && size < maxBatchBytes && time.Since(started) < q.batchTime
 	}
@@ -172,7 +174,8 @@ func (q *writeQueue) execute(t *ticket, current *graph.Graph, after *member, dra
 		return q.stageViolation(m, current, q.nextStamp(current.Stamp()), err)
 	case err != nil:
 		m.result, m.err = Result{}, err
-		if t.work.end(); t.ctx.Err() != nil { // a cancelled job can be answered now, because its error does not depend on uncommitted writes
+		t.work.end()
+		if t.ctx.Err() != nil { // a cancelled job can be answered now, because its error does not depend on uncommitted writes
 			t.answer(Result{}, err)
 		}
 		return m, nil
@@ -311,7 +314,8 @@ func addRows(m *member, write *command.GraphWrite) {
 // stageViolation builds a command that changes no data, and only records a constraint violation under the client's
 // idempotency key (R10).
 func (q *writeQueue) stageViolation(m *member, base *graph.Graph, stamp graph.VersionID, refused error) (*member, *graph.Graph) {
-	m.result, m.err = Result{}, refused
+	m.result = Result{}
+	m.err = refused
 	draft := graph.NewDraft(base, stamp, graph.DraftLimits{})
 	write := q.command(m, draft.Changes())
 	write.Refusal = encodeViolation(refused)
@@ -336,7 +340,8 @@ func (q *writeQueue) dryRun(m *member, write *command.GraphWrite, base, built *g
 		m.result, m.err = Result{}, err
 		return m, nil
 	}
-	m.write, m.dryRun = write, dryRun
+	m.write = write
+	m.dryRun = dryRun
 	return m, built
 }
 

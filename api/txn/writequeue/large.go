@@ -104,7 +104,9 @@ func (w *largeWrite) end() {
 	if err == nil {
 		err = w.drain(0)
 	}
-	l, m, last := w.writeQueue, w.member, graph.Part{}
+	l := w.writeQueue
+	m := w.member
+	last := graph.Part{}
 	if err == nil {
 		last = w.draft.LastPart()
 		err = l.awaitFollowers(w.ticket, last.ApplyTime)
@@ -131,7 +133,9 @@ func (w *largeWrite) end() {
 // send proposes one part other than the last, after waiting until few enough parts are in flight. It returns the size
 // limits of the next part.
 func (w *largeWrite) send(p graph.Part) (next graph.PartLimits, err error) {
-	machine, l, pace := w.writeQueue.set.config.Machine, w.writeQueue, w.pace()
+	machine := w.writeQueue.set.config.Machine
+	l := w.writeQueue
+	pace := w.pace()
 	l.beginWork(w.ticket)
 	work := w.ticket.work
 	work.rest() // while waiting for Raft

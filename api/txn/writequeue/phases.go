@@ -30,7 +30,8 @@ func (p *phases) next(name phase.Name) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.current.End(); !p.ended {
+	p.current.End()
+	if !p.ended {
 		p.current = phase.Begin(p.ctx, name)
 	}
 }

@@ -72,7 +72,8 @@ func ResultFromApply(machine *fsm.StateMachine, place fsm.Place, key *command.Id
 	case applied.Replay != nil:
 		return replayed(applied.Replay)
 	}
-	rows, err := applied.Rows, error(nil)
+	rows := applied.Rows
+	err := error(nil)
 	if key != nil {
 		if _, found, refused := Replay(machine, place, key); found {
 			err = refused
@@ -163,7 +164,8 @@ func decodeAnswer(index uint64, stats, rows []byte) (Result, error) {
 	if err := msgpack.Unmarshal(rows, &answer); err != nil {
 		return result, fmt.Errorf("decode a recorded result: %w", err)
 	}
-	result.Columns, result.Rows = answer.Columns, answer.Rows
+	result.Columns = answer.Columns
+	result.Rows = answer.Rows
 	return result, nil
 }
 
@@ -194,7 +196,8 @@ func shorten(text string) string {
 func withinRecord(s cypher.Summary) cypher.Summary {
 	room := maxRecordedText
 	for i, n := range s.Notifications {
-		if room -= len(encodeCompactly(&n)); room < 0 {
+		room -= len(encodeCompactly(&n))
+		if room < 0 {
 			s.Notifications = s.Notifications[:i]
 			break
 		}

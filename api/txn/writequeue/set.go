@@ -109,7 +109,10 @@ func (l *Set) closeLocked() {
 	if l.workers != nil {
 		l.workers.close()
 	}
-	l.term, l.workers, l.writeQueues, l.inFlight = 0, nil, nil, nil
+	l.term = 0
+	l.workers = nil
+	l.writeQueues = nil
+	l.inFlight = nil
 }
 
 // Term returns the Raft term for which the write queues accept jobs, or 0 if they are closed.

@@ -27,7 +27,8 @@ func (q *writeQueue) propose(b *batch) {
 		m.watch = machine.Watches().Add(m.write.Request, q.term)
 		machine.Offers().Offer(m.dryRun)
 		q.billStoring(m.ticket.job, m.encoded, m.write.Changes.Count, m.dryRun)
-		writes, commands = append(writes, m), append(commands, m.encoded)
+		writes = append(writes, m)
+		commands = append(commands, m.encoded)
 	}
 	if len(commands) > 0 {
 		q.set.proposed.Store(int64(time.Since(q.set.began)))

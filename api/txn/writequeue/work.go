@@ -47,7 +47,8 @@ func (q *writeQueue) paceRest(t *ticket, draft *graph.Draft, base *graph.Graph) 
 func (q *writeQueue) longWork(t *ticket) func() error {
 	var throttle exec.Throttle
 	return func() error {
-		if q.beginWork(t); t.work != (work{}) {
+		q.beginWork(t)
+		if t.work != (work{}) {
 			return t.work.pace()
 		}
 		throttle.Offer()

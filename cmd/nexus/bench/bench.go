@@ -98,7 +98,8 @@ func onThisMachine(address string) bool {
 }
 
 func (o Options) doors(endpoints []load.Endpoint) []door {
-	http, bolt := door{"http", load.Endpoint.DialHTTP, endpoints}, door{"bolt", load.Endpoint.DialBolt, nil}
+	http := door{"http", load.Endpoint.DialHTTP, endpoints}
+	bolt := door{"bolt", load.Endpoint.DialBolt, nil}
 	if len(o.Bolt) == 0 {
 		return []door{http}
 	}
@@ -138,7 +139,9 @@ func (o Options) measure(ctx context.Context, d *database, w *Workload, door doo
 		return r, err
 	}
 	r.SlowestRun, r.PerSecond, r.FastestRun = load.Series(rates[0]).Spread().Rounded(1)
-	r.P50Ms, r.P99Ms, r.MaxMs = ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)), ms(latencies.Max())
+	r.P50Ms = ms(latencies.Quantile(0.5))
+	r.P99Ms = ms(latencies.Quantile(0.99))
+	r.MaxMs = ms(latencies.Max())
 	return r, nil
 }
 

@@ -77,7 +77,8 @@ func (d *database) create(ctx context.Context) error {
 
 func (d *database) drop(ctx context.Context) error {
 	name := d.name
-	if d.name, d.holds = "", ""; name == "" {
+	d.name, d.holds = "", ""
+	if name == "" {
 		return nil
 	}
 	if err := d.change(ctx, http.MethodDelete, "/databases/"+name, nil); err != nil && !hasCode(err, apierror.NotFound) {

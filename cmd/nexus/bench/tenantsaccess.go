@@ -17,7 +17,8 @@ func (a Access) chooser(tenants int) func(number uint64) int {
 	if a == Uniform {
 		return func(number uint64) int { return int(number % uint64(tenants)) }
 	}
-	cumulative, total := make([]float64, tenants), 0.0
+	cumulative := make([]float64, tenants)
+	total := 0.0
 	for i := range cumulative {
 		total += 1 / float64(i+1)
 		cumulative[i] = total

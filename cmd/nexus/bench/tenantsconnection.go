@@ -32,7 +32,8 @@ func connect(endpoints []load.Endpoint, count, keyLength int, w TenantWorkload) 
 	var all connections
 	for i := range count {
 		e := endpoints[i%len(endpoints)]
-		e.Key, e.Local = strings.Repeat("k", keyLength), e.Local && !w.writes
+		e.Key = strings.Repeat("k", keyLength)
+		e.Local = e.Local && !w.writes
 		conn, err := e.DialHTTP()
 		if err != nil {
 			all.close()

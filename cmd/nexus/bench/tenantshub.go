@@ -46,7 +46,8 @@ func (h *hubProvider) create(ctx context.Context, names []string, plan string) (
 			return nil, err
 		}
 		for _, user := range created.Users {
-			h.ids, accounts = append(h.ids, user.ID), append(accounts, account{keyID: user.KeyID, key: user.Key})
+			h.ids = append(h.ids, user.ID)
+			accounts = append(accounts, account{keyID: user.KeyID, key: user.Key})
 		}
 		if len(created.Users) > 0 && !strings.HasPrefix(created.Users[0].Key, "nx_") {
 			return nil, errors.New(`--hub needs a hub whose feeds bring users and keys to the cluster: start it with --contract extended`)

@@ -39,7 +39,8 @@ func (q *quota) record(limits *tenancy.Limits, now time.Time, write bool) {
 		return
 	}
 	if now.After(q.last) {
-		q.drawn, q.last = max(0, q.drawn-now.Sub(q.last).Seconds()*float64(rate)), now
+		q.drawn = max(0, q.drawn-now.Sub(q.last).Seconds()*float64(rate))
+		q.last = now
 	}
 	q.exceeded = q.exceeded && q.drawn > 0 || q.drawn+1+spareTokens > float64(burst)
 	q.drawn = min(q.drawn+1, float64(burst))

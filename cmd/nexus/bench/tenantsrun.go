@@ -152,9 +152,14 @@ func (r *TenantResult) summarize(rounds, baseline []*Tally) {
 		total.Add(round)
 	}
 	latencies := &total.Latencies
-	r.P50Ms, r.P99Ms, r.MaxMs = ms(latencies.Quantile(0.5)), ms(latencies.Quantile(0.99)), ms(latencies.Max())
-	r.Succeeded, r.OverLimit, r.BelowLimit = latencies.Count(), total.OverLimit.Total(), total.BelowLimit.Total()
-	r.OverLimitByCode, r.BelowLimitByCode = total.OverLimit, total.BelowLimit
+	r.P50Ms = ms(latencies.Quantile(0.5))
+	r.P99Ms = ms(latencies.Quantile(0.99))
+	r.MaxMs = ms(latencies.Max())
+	r.Succeeded = latencies.Count()
+	r.OverLimit = total.OverLimit.Total()
+	r.BelowLimit = total.BelowLimit.Total()
+	r.OverLimitByCode = total.OverLimit
+	r.BelowLimitByCode = total.BelowLimit
 }
 
 // preparationProblem gives a refusal during the preparation the exit code that it has in other commands.

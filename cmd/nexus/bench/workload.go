@@ -113,7 +113,9 @@ func NewWorkload(name string, size Size) (*Workload, error) {
 			continue
 		}
 		w := row.make(size)
-		w.Name, w.Clients, w.Each = name, row.clients, max(1, w.Each)
+		w.Name = name
+		w.Clients = row.clients
+		w.Each = max(1, w.Each)
 		for i := range w.statements {
 			w.statements[i].Name = name
 		}

@@ -42,7 +42,8 @@ func (w *Workload) Connect(clients int, dial func(client int) (load.Conn, error)
 }
 
 func (c *Crowd) add(conn load.Conn) (err error) {
-	target, choices := &load.Target{Conn: conn}, make([]load.Request, len(c.workload.statements))
+	target := &load.Target{Conn: conn}
+	choices := make([]load.Request, len(c.workload.statements))
 	c.targets = append(c.targets, target)
 	for i, s := range c.workload.statements {
 		if choices[i], err = conn.Prepare(s); err != nil {
@@ -67,7 +68,8 @@ func (c *Crowd) Verify(ctx context.Context) (right float64, err error) {
 	if w.Writes() {
 		return 1, c.verifyWrites(ctx)
 	}
-	count, example := max(uint64(len(c.targets)), min(samples, w.variety)), ""
+	count := max(uint64(len(c.targets)), min(samples, w.variety))
+	example := ""
 	for i := range count {
 		number := i * w.variety / count
 		rows, err := c.targets[int(i)%len(c.targets)].Rows(ctx, number)
@@ -75,11 +77,13 @@ func (c *Crowd) Verify(ctx context.Context) (right float64, err error) {
 			return 0, err
 		}
 		score := w.score(number, rows)
-		if right += score; score < 1 {
+		right += score
+		if score < 1 {
 			example = fmt.Sprintf("request %d returned %.200s", number, fmt.Sprint(rows))
 		}
 	}
-	if right /= float64(count); right < 1-w.tolerance {
+	right /= float64(count)
+	if right < 1-w.tolerance {
 		return right, fmt.Errorf("%w: %s", ErrWrong, example)
 	}
 	return right, nil

@@ -27,10 +27,13 @@ type people []person
 // newPeople makes a graph without loops and without two people who know each other. So no path of up to three hops can use
 // a relationship twice, and Cypher's patterns mean the same as joins.
 func newPeople(count int) people {
-	random, all := rand.New(rand.NewPCG(22, 1)), make(people, count)
+	random := rand.New(rand.NewPCG(22, 1))
+	all := make(people, count)
 	for i := range all {
 		p := &all[i]
-		p.name, p.city, p.age = fmt.Sprint("person ", i), fmt.Sprint("city ", random.IntN(cities)), 18+random.IntN(72)
+		p.name = fmt.Sprint("person ", i)
+		p.city = fmt.Sprint("city ", random.IntN(cities))
+		p.age = 18 + random.IntN(72)
 		for len(p.knows) < friendsEach {
 			if other := random.IntN(count); other != i && !slices.Contains(p.knows, other) && !slices.Contains(all[other].knows, i) {
 				p.knows = append(p.knows, other)
@@ -96,7 +99,9 @@ func hops(size Size, count int) *Workload {
 }
 
 func group(size Size) *Workload {
-	all, years, heads := newPeople(size.People), map[string]float64{}, map[string]float64{}
+	all := newPeople(size.People)
+	years := map[string]float64{}
+	heads := map[string]float64{}
 	for _, p := range all {
 		years[p.city] += float64(p.age)
 		heads[p.city]++

@@ -38,10 +38,12 @@ func newVectorSet(count, dimensions int) *vectorSet {
 
 // near returns a vector of about unit length around a centre.
 func near(random *rand.Rand, centre []float32, spread float64) []float32 {
-	v, length := make([]float32, len(centre)), 0.0
+	v := make([]float32, len(centre))
+	length := 0.0
 	for i, c := range centre {
 		x := float64(c) + random.NormFloat64()*spread/math.Sqrt(float64(len(centre)))
-		v[i], length = float32(x), length+x*x
+		v[i] = float32(x)
+		length += x * x
 	}
 	for i := range v { // four decimals, which keeps them short where they travel as text
 		v[i] = float32(math.Round(float64(v[i])/math.Sqrt(length)*1e4) / 1e4)

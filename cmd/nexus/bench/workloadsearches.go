@@ -72,7 +72,8 @@ func recall(rows [][]string, right []int) float64 {
 	for _, document := range right {
 		unseen[strconv.Itoa(document)] = true
 	}
-	all, places := len(unseen), max(len(rows), min(nearest, len(unseen)))
+	all := len(unseen)
+	places := max(len(rows), min(nearest, len(unseen)))
 	if places == 0 {
 		return 1
 	}

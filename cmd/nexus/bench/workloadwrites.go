@@ -40,14 +40,16 @@ func update(size Size) *Workload {
 // link gives another person a relationship each time, to a new item.
 func link(size Size) *Workload {
 	w := writes(1, numbered("MATCH (p:Person {id: $id}) CREATE (p)-[:SAW]->(:Item)"))
-	w.Data, w.variety = newPeople(size.People).data(), uint64(size.People)
+	w.Data = newPeople(size.People).data()
+	w.variety = uint64(size.People)
 	return w
 }
 
 // linkOfStar gives all of them to the first person, who has a hundred for each of the people before: a million, by default.
 func linkOfStar(size Size) *Workload {
 	w := link(size)
-	w.Data.Name, w.variety = "people and a star", 1
+	w.Data.Name = "people and a star"
+	w.variety = 1
 	for range 100 {
 		w.Data.Fill = append(w.Data.Fill, load.Statement{Name: "fill-star", Parameters: map[string]any{"id": load.FirstNumber},
 			Text: "MATCH (star:Person {id: $id}) MATCH (p:Person) CREATE (star)-[:SAW]->(p)"})
@@ -60,7 +62,8 @@ const turned = "$v[$id % 768..] + $v[..$id % 768]"
 
 // embedded returns creates with an embedding of 768 numbers in a vector index.
 func embedded(expression string) *Workload {
-	random, embedding := rand.New(rand.NewPCG(7, 68)), make([]float32, 768)
+	random := rand.New(rand.NewPCG(7, 68))
+	embedding := make([]float32, 768)
 	for i := range embedding {
 		embedding[i] = float32(random.NormFloat64())
 	}

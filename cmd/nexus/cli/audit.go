@@ -82,7 +82,8 @@ func (p auditCommands) verifyAudit(ctx context.Context, data, headsFile string, 
 			return fmt.Errorf("get the node's latest record from the cluster (without a key here, pass the output of nexus audit heads with --heads, or use --offline to skip this): %w", err)
 		}
 	}
-	dir, heads := filepath.Join(data, provision.FolderAudit), headsOf(known, id)
+	dir := filepath.Join(data, provision.FolderAudit)
+	heads := headsOf(known, id)
 	report, err := audit.Verify(dir, id, heads...)
 	if err != nil {
 		return err
@@ -107,7 +108,8 @@ func (p auditCommands) verifyInherited(dir, self string, known []types.AuditHead
 	heirOf := map[string]bool{}
 	for _, h := range known {
 		if h.Heir == self {
-			ids, heirOf[h.NodeID] = append(ids, h.NodeID), true
+			ids = append(ids, h.NodeID)
+			heirOf[h.NodeID] = true
 		} else if h.Lost {
 			fmt.Fprintf(p.notes, "nexus: no member holds the records of %s: they were lost with it, displaced by newer ones, or deleted\n", h.NodeID)
 		}

@@ -41,7 +41,8 @@ func listedRow(b restore.Listed) map[string]any {
 		row["cluster_id"], row["index"] = b.ClusterID, b.Index
 	}
 	for key, moment := range map[string]time.Time{"time": b.Time, "restorable_until": b.Until} {
-		if row[key] = nil; !moment.IsZero() {
+		row[key] = nil
+		if !moment.IsZero() {
 			row[key] = restore.Format(moment)
 		}
 	}

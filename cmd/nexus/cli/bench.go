@@ -18,7 +18,8 @@ const maxBenchClients = 2048
 var benchColumns = []string{"workload", "protocol", "clients", "per_second", "slowest_run", "fastest_run", "p50_ms", "p99_ms", "max_ms"}
 
 func (p *program) benchCommand() *cobra.Command {
-	o, consistency := bench.Options{Size: bench.DefaultSize()}, ""
+	o := bench.Options{Size: bench.DefaultSize()}
+	consistency := ""
 	var tenants tenantBenchFlags
 	command := &cobra.Command{
 		Use:   "bench",

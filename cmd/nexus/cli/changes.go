@@ -63,7 +63,8 @@ func (o *changesOptions) request() (types.ChangesRequest, error) {
 	if o.cursorFile != "" {
 		switch content, err := readTextFile(o.cursorFile, maxSecretBytes); {
 		case err == nil:
-			if request.After = strings.TrimSpace(string(content)); request.After == "" {
+			request.After = strings.TrimSpace(string(content))
+			if request.After == "" {
 				return request, usage("%s is empty: put a cursor into it, or delete it and give --after", o.cursorFile)
 			}
 		case !errors.Is(err, fs.ErrNotExist):

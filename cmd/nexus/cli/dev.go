@@ -249,7 +249,9 @@ func (d *development) makeCluster() error {
 		for k := position * d.options.nodes; len(nodes) < d.options.nodes; k++ {
 			nodes = append(nodes, provision.NodeSpec{Name: fmt.Sprintf("n%d", k+1), Host: "127.0.0.1", PeerPort: base + devPortStep*k + devPeerOffset})
 		}
-		dir, root, settings := filepath.Join(d.dir, devCellName(position)), "..", ""
+		dir := filepath.Join(d.dir, devCellName(position))
+		root := ".."
+		settings := ""
 		if _, err := provision.Init(dir, nodes); err != nil {
 			return err
 		}
@@ -299,7 +301,8 @@ func (d *development) findNodes() error {
 			if err != nil {
 				return err
 			}
-			node.Cell, d.nodes = devCellName(cells), append(d.nodes, node)
+			node.Cell = devCellName(cells)
+			d.nodes = append(d.nodes, node)
 		}
 	}
 	if cells != d.options.cells {

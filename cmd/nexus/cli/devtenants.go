@@ -57,7 +57,8 @@ func (d *development) populate(ctx context.Context) error {
 // makeTenant creates a tenant, for a user of the hub if there is one, and waits until every node knows its key. The tenant exists
 // if an earlier run ended before writing dev.json.
 func (d *development) makeTenant(ctx context.Context, admin *client.Client, name string) (devTenantState, error) {
-	made, request := devTenantState{Name: name}, types.TenantRequest{Name: name}
+	made := devTenantState{Name: name}
+	request := types.TenantRequest{Name: name}
 	if d.hub != nil {
 		made = d.hub.tenants[name]
 		request.UserID = *made.UserID
@@ -205,7 +206,8 @@ func (d *development) commands() string {
 	if d.hub.hasGateway() {
 		return d.gatewayCommands()
 	}
-	first, last := d.nodes[0], d.nodes[min(1, len(d.nodes)-1)]
+	first := d.nodes[0]
+	last := d.nodes[min(1, len(d.nodes)-1)]
 	key := d.state.Tenants[0].Key
 	curl := func(n *devNode, query string) string {
 		return fmt.Sprintf("  curl -s http://%s/cypher -H 'Authorization: Bearer %s' -d '{\"query\": \"%s\"}'\n", n.HTTP, key, query)

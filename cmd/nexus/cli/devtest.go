@@ -17,7 +17,8 @@ const (
 
 // testSteps returns the steps of a start with --test.
 func (d *development) testSteps() []func(context.Context) error {
-	d.options.nodes, d.options.noHub = 1, true
+	d.options.nodes = 1
+	d.options.noHub = true
 	return []func(context.Context) error{d.claimPorts, d.prepareFolder, d.prepare, d.start, d.awaitReady, d.describeTest}
 }
 

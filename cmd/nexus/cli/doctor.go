@@ -142,7 +142,8 @@ func (p doctorCommands) doctorCommand() *cobra.Command {
 
 // printDiagnosis prints findings, and returns an error unless all are ok.
 func (p doctorCommands) printDiagnosis(d health.Diagnosis) error {
-	table, count := output.Table{Columns: []string{"result", "check", "node", "why"}}, map[health.Result]int{}
+	table := output.Table{Columns: []string{"result", "check", "node", "why"}}
+	count := map[health.Result]int{}
 	for _, f := range d.Findings {
 		count[f.Result]++
 		table.Rows = append(table.Rows, []string{string(f.Result), f.Check, f.Node, f.Why})

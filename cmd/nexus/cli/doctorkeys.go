@@ -30,7 +30,8 @@ func (p doctorCommands) addSharedKeys(ctx context.Context, cluster *client.Clien
 	for _, id := range slices.Sorted(maps.Keys(holders)) {
 		var tenants, revocations []string
 		for _, h := range holders[id] {
-			if tenants = append(tenants, h.tenant+" in "+h.cell); h.works {
+			tenants = append(tenants, h.tenant+" in "+h.cell)
+			if h.works {
 				revocations = append(revocations, fmt.Sprintf("nexus key revoke %s --cell %s", id, h.cell))
 			}
 		}

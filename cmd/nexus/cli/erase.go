@@ -49,7 +49,8 @@ func (p clusterCommands) erase(ctx context.Context, wait time.Duration) (state t
 	var request types.ErasureRequest
 	ask := true
 	err = p.doctor().look(ctx, wait, func(cluster *client.Client) (_ bool, err error) {
-		if state = (types.Erasure{}); ask {
+		state = types.Erasure{}
+		if ask {
 			err = cluster.Into(ctx, http.MethodPost, erasurePath, request, &state)
 		} else {
 			err = cluster.Into(ctx, http.MethodGet, erasurePath, nil, &state)
@@ -63,10 +64,13 @@ func (p clusterCommands) erase(ctx context.Context, wait time.Duration) (state t
 		if ask {
 			request.Index = state.Index
 		}
-		state.Index, state.Done, ask = request.Index, len(state.Missing) == 0 && len(state.Nodes) > 0, false
+		state.Index = request.Index
+		state.Done = len(state.Missing) == 0 && len(state.Nodes) > 0
+		ask = false
 		for _, node := range state.Nodes {
 			if node.ErasedThrough < state.Index {
-				state.Done, ask = false, ask || !node.Running
+				state.Done = false
+				ask = ask || !node.Running
 			}
 		}
 		return state.Done, nil

@@ -148,7 +148,8 @@ func (o hubOptions) checkContract() error {
 
 // hubGateway reads the files of the gateway, if there is one.
 func (p hubCommands) hubGateway(o hubOptions) (gateway devhub.Gateway, err error) {
-	if gateway.Nodes = o.gateway; len(o.gateway) == 0 {
+	gateway.Nodes = o.gateway
+	if len(o.gateway) == 0 {
 		return gateway, nil
 	}
 	if gateway.Secret, err = provision.ReadKey(o.gatewaySecretFile); err != nil {

@@ -71,7 +71,8 @@ func (o hubCheckOptions) read() (serviceKey tenancy.Secret, options inspect.HubO
 	if err := hivehub.CheckUserID(o.userID); err != nil {
 		return serviceKey, options, fmt.Errorf("--user-id is required: %w", err)
 	}
-	if serviceKey = tenancy.NewSecret(os.Getenv(environmentServiceKey)); o.serviceKeyFile != "" {
+	serviceKey = tenancy.NewSecret(os.Getenv(environmentServiceKey))
+	if o.serviceKeyFile != "" {
 		serviceKey, err = provision.ReadKey(o.serviceKeyFile)
 	} else if serviceKey.IsZero() {
 		err = errors.New("--service-key-file or $" + environmentServiceKey + " is required")

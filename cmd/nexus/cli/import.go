@@ -74,7 +74,8 @@ In place of files, neo4j://user@host:7687/database or bolt://... copies a runnin
 	r.bolt.addFlags(flags)
 	for _, option := range sources.Options {
 		flags.Func(option.Name, option.Help, func(text string) error {
-			if r.options[option.Name] = append(r.options[option.Name], text); option.Name == "merge" && text == "true" {
+			r.options[option.Name] = append(r.options[option.Name], text)
+			if option.Name == "merge" && text == "true" {
 				r.afterMerge = append(r.afterMerge, flags.NArg())
 			}
 			return nil
@@ -128,7 +129,8 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 			defer os.Remove(spool.Name())
 		}
 		defer spool.Close()
-		config.Spool, config.SpoolBytes = spool, importSpoolBytes
+		config.Spool = spool
+		config.SpoolBytes = importSpoolBytes
 	}
 	job, err := transfer.New(ctx, plan, config)
 	if err != nil {
@@ -164,7 +166,8 @@ func (r *importRun) connect(ctx context.Context, files *importer.Files) (err err
 	if r.journal, err = r.stepJournal(files, r.restart); err != nil {
 		return err
 	}
-	if r.remote.Key = r.journal.Key; r.journal.Unfinished {
+	r.remote.Key = r.journal.Key
+	if r.journal.Unfinished {
 		fmt.Fprintf(r.notes, "resuming the import that began at %s; --restart starts over\n", r.journal.Began.Format(time.DateTime))
 	} else if r.resume {
 		return errors.New("no import of these files into this database is unfinished")
@@ -176,7 +179,8 @@ func (r *importRun) connect(ctx context.Context, files *importer.Files) (err err
 func (r *importRun) check(ctx context.Context, plan *sources.Plan, job *transfer.Import, skip bool) error {
 	report, err := job.Check(ctx, r.dryRun)
 	r.showPlan(plan, r.dryRun || r.asks(plan))
-	if r.records = report.Records; r.dryRun || !skip {
+	r.records = report.Records
+	if r.dryRun || !skip {
 		for _, fault := range report.Faults {
 			fmt.Fprintln(r.notes, fault)
 		}

@@ -87,7 +87,8 @@ func (r *importRun) copyDatabase(ctx context.Context, address boltcopy.Address, 
 	}
 	err = download.Fetch(ctx, source, &r.remote)
 	r.bar.end()
-	if r.bar = r.progress("importing"); err != nil {
+	r.bar = r.progress("importing")
+	if err != nil {
 		return fmt.Errorf("%w. The same command goes on where it was", err)
 	}
 	var differs error
@@ -98,7 +99,8 @@ func (r *importRun) copyDatabase(ctx context.Context, address boltcopy.Address, 
 	if ctx.Err() == nil && !r.canGoOn(download) {
 		err = cmp.Or(err, download.Remove())
 	}
-	if err = cmp.Or(err, differs); err == nil && len(download.Omitted) > 0 && !r.dryRun {
+	err = cmp.Or(err, differs)
+	if err == nil && len(download.Omitted) > 0 && !r.dryRun {
 		return &partlyDone{"all is copied but what is listed as not carried"}
 	}
 	return err
@@ -196,9 +198,11 @@ func (r *importRun) openDownload(ctx context.Context, address boltcopy.Address) 
 	case r.resume:
 		return nil, errors.New("no copy of this source into this database is unfinished")
 	}
-	r.bar, r.told = r.progress("downloading"), time.Now()
+	r.bar = r.progress("downloading")
+	r.told = time.Now()
 	download.Report = func(p boltcopy.Progress) {
-		done, all := uint64(p.Read.Nodes+p.Read.Relationships), uint64(p.Expected.Nodes+p.Expected.Relationships)
+		done := uint64(p.Read.Nodes + p.Read.Relationships)
+		all := uint64(p.Expected.Nodes + p.Expected.Relationships)
 		r.tellProgress("downloaded", done, max(done, all))
 	}
 	return download, nil

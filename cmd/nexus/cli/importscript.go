@@ -89,7 +89,8 @@ func (r *importRun) checkScripts(paths []string, skip bool, isTarget importer.Is
 }
 
 func (r *importRun) writeScripts(ctx context.Context, paths []string, skip bool) error {
-	job, report := &importer.ScriptImport{Scripts: r.scripts(), Repeat: r.resume, Query: r.remote.Query}, &transfer.Report{}
+	job := &importer.ScriptImport{Scripts: r.scripts(), Repeat: r.resume, Query: r.remote.Query}
+	report := &transfer.Report{}
 	if err := r.connectScripts(ctx, paths, job); err != nil {
 		return err
 	}
@@ -148,7 +149,8 @@ func (r *importRun) connectScripts(ctx context.Context, paths []string, job *imp
 	if err := r.checkNoStepJournal(paths); err != nil {
 		return err
 	}
-	switch job.Journal, err = r.scriptJournal(paths); {
+	job.Journal, err = r.scriptJournal(paths)
+	switch {
 	case err != nil:
 		return err
 	case job.Journal.Unfinished:

@@ -46,7 +46,8 @@ func startNodeProcess(spec nodeProcessSpec) (*nodeProcess, error) {
 	}
 	defer log.Close() // the process has its own descriptor
 	command := exec.Command(spec.Executable, spec.Arguments...)
-	command.Stdout, command.Stderr = log, log
+	command.Stdout = log
+	command.Stderr = log
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	stdin, err := command.StdinPipe()
 	if err != nil {

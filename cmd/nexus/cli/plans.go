@@ -117,7 +117,8 @@ func plansTable(plans ...types.TenantPlan) output.Table {
 		table.Rows = append(table.Rows, []string{f.field()})
 	}
 	for _, plan := range plans {
-		table.Columns, table.Rows[0] = append(table.Columns, plan.Name), append(table.Rows[0], strconv.Itoa(plan.Tenants))
+		table.Columns = append(table.Columns, plan.Name)
+		table.Rows[0] = append(table.Rows[0], strconv.Itoa(plan.Tenants))
 		for i, f := range limitFlags(&plan.Limits) {
 			table.Rows[i+1] = append(table.Rows[i+1], f.String())
 		}

@@ -35,7 +35,8 @@ func addFileFlags(command *cobra.Command, scope *client.LocalFileScope) {
 
 func requestOf(q shell.Query) queryRequest {
 	request := queryRequest{parameters: q.Parameters, files: q.Files, computed: q.Computed}
-	request.Query, request.Database = q.Text, q.Database
+	request.Query = q.Text
+	request.Database = q.Database
 	return request
 }
 

@@ -57,7 +57,8 @@ func (p setupCommands) recoverCluster(ctx context.Context, o recoverOptions) (er
 			return unread
 		}
 		defer func() { err = errors.Join(err, s.Close()) }()
-		if survivors = append(survivors, s); s.ClusterID != survivors[0].ClusterID {
+		survivors = append(survivors, s)
+		if s.ClusterID != survivors[0].ClusterID {
 			return usage("%s and %s belong to different clusters", o.dirs[0], dir)
 		}
 	}

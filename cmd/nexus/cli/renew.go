@@ -82,7 +82,8 @@ func (p setupCommands) renewMembers(ctx context.Context, authority *peer.Authori
 		if err != nil {
 			return err
 		}
-		nodes, certificates = append(nodes, c.ID), append(certificates, string(renewed))
+		nodes = append(nodes, c.ID)
+		certificates = append(certificates, string(renewed))
 	}
 	request := types.RenewalRequest{Authority: string(authority.CertificatePEM()), Nodes: nodes, Certificates: certificates}
 	after, err := cluster.API().Cluster().RenewCertificates(ctx, request)

@@ -57,7 +57,8 @@ func (p backupCommands) withImage(ctx context.Context, o *sourceOptions, use fun
 	if o.s3.endpoint != "" && !storage.IsURL(o.path) && !storage.IsURL(o.archive) {
 		return usage("--s3-endpoint needs a URL to read from, such as s3://BUCKET/PREFIX")
 	}
-	if source.Index = o.index; o.index != 0 && o.moment != "" {
+	source.Index = o.index
+	if o.index != 0 && o.moment != "" {
 		return usage("use either --to or --to-index")
 	}
 	if o.moment != "" {
@@ -112,7 +113,8 @@ func (p backupCommands) backupRestoreCommand() *cobra.Command {
 		Long:  "With --data it creates the files of a new cluster, as \"cluster init\" does, with the data in each node's directory.\n" + sourceHelp,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, arguments []string) error {
-			o.path, o.tellLoss = arguments[0], true
+			o.path = arguments[0]
+			o.tellLoss = true
 			if err := one.checkSelectors(c); err != nil {
 				return err
 			}

@@ -122,10 +122,13 @@ type restoreRow struct {
 func (p backupCommands) printRestores(list []types.Restore) error {
 	rows := make([]restoreRow, len(list))
 	for i, one := range list {
-		row, names := restoreRow{Restore: one}, make([]string, len(one.Databases))
+		row := restoreRow{Restore: one}
+		names := make([]string, len(one.Databases))
 		for j, d := range one.Databases {
 			names[j] = d.Name
-			row.Nodes, row.Relationships, row.Bytes = row.Nodes+d.Nodes, row.Relationships+d.Relationships, row.Bytes+d.Bytes
+			row.Nodes += d.Nodes
+			row.Relationships += d.Relationships
+			row.Bytes += d.Bytes
 		}
 		row.Names = strings.Join(names, ",")
 		rows[i] = row

@@ -33,7 +33,8 @@ func (t *tenantImport) choose(argument string) (byName bool, _ error) {
 	if at < 0 {
 		return false, &client.Problem{Code: apierror.NotFound, Detail: fmt.Sprintf(`there was no tenant %q at %s; "nexus backup verify" lists them, and --to chooses an earlier moment`, argument, restore.Format(t.Image.Time))}
 	}
-	if t.Account = accounts[at]; t.Image.Registry().Incomplete(t.Account.ID) {
+	t.Account = accounts[at]
+	if t.Image.Registry().Incomplete(t.Account.ID) {
 		return false, &client.Problem{
 			Code: apierror.Conflict, Status: http.StatusConflict, Detail: "nothing was changed: " + describeIncomplete(t.Image, t.Account.ID),
 			Hint: "use a backup or export from before the tenant was lost, or from after its import",

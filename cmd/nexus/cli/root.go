@@ -210,7 +210,8 @@ func (p *program) client() (*client.Client, error) {
 	addresses := p.addresses
 	if len(addresses) == 0 {
 		for address := range strings.SplitSeq(os.Getenv(environmentAddress), ",") {
-			if address = strings.TrimSpace(address); address != "" {
+			address = strings.TrimSpace(address)
+			if address != "" {
 				addresses = append(addresses, address)
 			}
 		}
@@ -222,7 +223,8 @@ func (p *program) client() (*client.Client, error) {
 	key := tenancy.NewSecret(strings.TrimSpace(given))
 	keyFile := p.keyFile
 	if keyFile == "" && key.Reveal() == "" {
-		if keyFile = os.Getenv(environmentKeyFile); keyFile != "" && keyIsSet { // the file may have the key of another tenant
+		keyFile = os.Getenv(environmentKeyFile)
+		if keyFile != "" && keyIsSet { // the file may have the key of another tenant
 			return nil, usage("%s is empty: give it a value, or unset it to use %s", environmentKey, environmentKeyFile)
 		}
 	}

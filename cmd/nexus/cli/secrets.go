@@ -101,7 +101,8 @@ func (p setupCommands) seed(ctx context.Context, o *sourceOptions, dataDir strin
 	}
 	o.work = cmp.Or(o.work, work)
 	err = p.backups().withImage(ctx, o, func(image *restore.Image) error {
-		index, source := image.Applied(), image.ClusterID()
+		index := image.Applied()
+		source := image.ClusterID()
 		if err := image.SeedFirst(dataDir, work, first.ClusterID, first.Contact, *first.Operator); err != nil {
 			return err
 		}

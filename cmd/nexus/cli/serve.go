@@ -36,7 +36,8 @@ func (p *program) serveCommand() *cobra.Command {
 				}
 			}
 			if len(join) > 0 {
-				settings.Cluster.Join, settings.Cluster.Bootstrap = join, false
+				settings.Cluster.Join = join
+				settings.Cluster.Bootstrap = false
 			}
 			settings.SkipEntries = indexesOf(skip)
 			settings.DiscardStore = discardStore

@@ -33,7 +33,8 @@ func (p dataCommands) shellCommand() *cobra.Command {
 			if s.Cluster, err = p.client(); err != nil {
 				return err
 			}
-			if s.Cluster = s.Cluster.Paced(); s.Name != "" {
+			s.Cluster = s.Cluster.Paced()
+			if s.Name != "" {
 				return p.runScriptFile(c.Context(), s)
 			}
 			if !isTerminal(p.in) || !isTerminal(p.out) {

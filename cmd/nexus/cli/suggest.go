@@ -115,7 +115,8 @@ func closest(word string, names []string) (matches []string) {
 	for _, name := range names {
 		switch distance, _ := value.EditDistance([]byte(word), []byte(name), best); {
 		case distance < best:
-			best, matches = distance, []string{name}
+			best = distance
+			matches = []string{name}
 		case distance == best:
 			matches = append(matches, name)
 		}

@@ -145,7 +145,8 @@ func (p tenantJobs) runInTenants(ctx context.Context, f *eachFlags, newJob func(
 	if err != nil {
 		return nil, usage("%s", err)
 	}
-	bar, lines := p.progress("tenants"), json.NewEncoder(p.out)
+	bar := p.progress("tenants")
+	lines := json.NewEncoder(p.out)
 	lines.SetEscapeHTML(false)
 	counts = map[string]int{}
 	reported := 0
@@ -207,14 +208,18 @@ func (f tenantFilter) apply(ctx context.Context, cluster *client.Client, all []t
 			return nil, usage(`there is no plan %q: "nexus plan ls" lists them`, plan)
 		}
 	}
-	byName, exists, chosen := map[string]string{}, map[string]bool{}, map[string]bool{}
+	byName := map[string]string{}
+	exists := map[string]bool{}
+	chosen := map[string]bool{}
 	for _, t := range all {
-		byName[t.Name], exists[t.ID] = t.ID, true
+		byName[t.Name] = t.ID
+		exists[t.ID] = true
 	}
 	for _, argument := range f.tenants {
 		id, explicit := explicitTenantID(argument)
 		if named, found := byName[argument]; found && !explicit {
-			if id = named; exists[argument] && named != argument {
+			id = named
+			if exists[argument] && named != argument {
 				return nil, ambiguousTenant(argument, named)
 			}
 		} else if !exists[id] {

@@ -107,7 +107,8 @@ func (p tenantCommands) tenantSetCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, arguments []string) error {
 			var change types.TenantChange
 			if c.Flags().Changed("name") {
-				change.Name, change.ReuseName = &name, reuseName
+				change.Name = &name
+				change.ReuseName = reuseName
 			} else if reuseName {
 				return usage("--reuse-name needs --name")
 			}

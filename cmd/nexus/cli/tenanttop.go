@@ -67,7 +67,8 @@ func (p tenantCommands) readTop(ctx context.Context, sort string, limit int) (ty
 	if err != nil {
 		return types.Top{}, err
 	}
-	top, listed := types.Top{Tenants: []types.TopTenant{}, Missing: []string{}, Next: new("")}, map[string]bool{}
+	top := types.Top{Tenants: []types.TopTenant{}, Missing: []string{}, Next: new("")}
+	listed := map[string]bool{}
 	for top.Next != nil && len(top.Tenants) < limit {
 		page, err := cluster.API().Admin().Top(ctx, types.TopRequest{Sort: sort, After: *top.Next, Limit: min(limit-len(top.Tenants), topPageSize)})
 		if err != nil {
@@ -75,10 +76,14 @@ func (p tenantCommands) readTop(ctx context.Context, sort string, limit int) (ty
 		}
 		for _, tenant := range page.Tenants {
 			if !listed[tenant.ID] {
-				top.Tenants, listed[tenant.ID] = append(top.Tenants, tenant), true
+				top.Tenants = append(top.Tenants, tenant)
+				listed[tenant.ID] = true
 			}
 		}
-		top.Total, top.WindowMs, top.Next, top.Missing = page.Total, page.WindowMs, page.Next, append(top.Missing, page.Missing...)
+		top.Total = page.Total
+		top.WindowMs = page.WindowMs
+		top.Next = page.Next
+		top.Missing = append(top.Missing, page.Missing...)
 	}
 	slices.Sort(top.Missing)
 	top.Missing = slices.Compact(top.Missing)

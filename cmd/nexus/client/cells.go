@@ -27,7 +27,8 @@ func (t inCell) RoundTrip(r *http.Request) (*http.Response, error) {
 // InCell returns a client whose operator's requests run in a cell, through the same nodes. "" names no cell.
 func (c *Client) InCell(name string) *Client {
 	routed := *c
-	routed.cell, routed.http = name, &http.Client{Transport: inCell{name, c.transport}, Timeout: c.http.Timeout}
+	routed.cell = name
+	routed.http = &http.Client{Transport: inCell{name, c.transport}, Timeout: c.http.Timeout}
 	return routed.reconnect(c.Addresses()...)
 }
 
@@ -45,7 +46,8 @@ func ListAll[T any](ctx context.Context, c *Client, path, name string, id func(T
 
 // listCells also returns the sum of the responses' field "lost".
 func listCells[T any](ctx context.Context, c *Client, path, name string, id func(T) string) (items []T, lost int, err error) {
-	items, seen := []T{}, map[string]bool{}
+	items = []T{}
+	seen := map[string]bool{}
 	read := func(from *Client) (others []string, err error) {
 		var answer map[string]json.RawMessage
 		var some []T

@@ -74,7 +74,8 @@ func New(o Options) (*Client, error) {
 	}
 	transport := apiclient.NewTransport(&tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12})
 	transport.DialContext = tcp.DialerOr(transport.DialContext)
-	c.transport, c.http = transport, &http.Client{Transport: transport}
+	c.transport = transport
+	c.http = &http.Client{Transport: transport}
 	return c.connect(o.Addresses)
 }
 
@@ -170,7 +171,8 @@ func (c *Client) Do(ctx context.Context, method, path string, in any) (answer []
 		request.OpenBody = in.Open
 		request.Header.Set("Content-Type", in.MediaType)
 	case Message:
-		request.Body, each = in.Body, in.Each
+		request.Body = in.Body
+		each = in.Each
 		maps.Copy(request.Header, in.Header)
 	default:
 		if request.Body, err = json.Marshal(in); err != nil {

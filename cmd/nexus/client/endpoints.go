@@ -20,9 +20,11 @@ func (c *Client) Endpoints() ([]load.Endpoint, error) {
 		if err != nil {
 			return nil, err
 		}
-		e, port := load.Endpoint{Key: c.key.Reveal(), Prefix: u.EscapedPath()}, "80"
+		e := load.Endpoint{Key: c.key.Reveal(), Prefix: u.EscapedPath()}
+		port := "80"
 		if u.Scheme == "https" {
-			e.TLS, port = &tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12}, "443"
+			e.TLS = &tls.Config{RootCAs: c.roots, MinVersion: tls.VersionTLS12}
+			port = "443"
 		}
 		e.Address = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
 		endpoints = append(endpoints, e)

@@ -84,9 +84,11 @@ func Adapt(err error) error {
 	response, responded := errors.AsType[*apiclient.Error](err)
 	// A response without a code is a proxy's, which may have passed the request on.
 	if responded && (response.Code != "" || !inDoubt) {
-		original, adapted = response, problemOf(response)
+		original = response
+		adapted = problemOf(response)
 	} else if unreachable, ok := errors.AsType[*apiclient.UnreachableError](err); ok {
-		original, adapted = unreachable, unreachableOf(unreachable)
+		original = unreachable
+		adapted = unreachableOf(unreachable)
 	} else if inDoubt && !errors.Is(err, context.Canceled) {
 		adapted = &Interrupted{unknown.Err}
 	} else {

@@ -111,8 +111,10 @@ func (f *LocalFiles) add(ctx context.Context, address string, indirect bool) (fi
 		address, _, _ = strings.Cut(address[strings.LastIndex(address, "@")+1:], "?") // without credentials
 		return file{}, fmt.Errorf("LOAD CSV cannot load %.200q: it is not a URL. Write file:///NAME or https://HOST/PATH, with %%25 for a percent sign", address)
 	}
-	made, scope := file{url: address, local: u.Scheme == "file"}, f.scope
-	switch scope.Typed = scope.Typed && !indirect; {
+	made := file{url: address, local: u.Scheme == "file"}
+	scope := f.scope
+	scope.Typed = scope.Typed && !indirect
+	switch {
 	case len(f.list) == cypher.MaxFiles:
 		err = fmt.Errorf("a statement loads at most %d files", cypher.MaxFiles)
 	case u.Scheme == "file":
@@ -194,7 +196,8 @@ func (f *LocalFiles) Body(request any) (any, error) {
 	return Stream{MediaType: form.FormDataContentType(), Open: func() io.Reader {
 		pieces, from := []io.Reader{}, 0
 		for i, start := range starts {
-			pieces, from = append(pieces, bytes.NewReader(text.Bytes()[from:start]), f.list[i].content()), start
+			pieces = append(pieces, bytes.NewReader(text.Bytes()[from:start]), f.list[i].content())
+			from = start
 		}
 		return io.MultiReader(append(pieces, bytes.NewReader(text.Bytes()[from:]))...)
 	}}, nil

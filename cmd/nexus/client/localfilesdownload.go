@@ -39,7 +39,8 @@ func download(ctx context.Context, u *url.URL) (*os.File, error) {
 	err = os.Remove(file.Name())
 	for size := int64(0); err == nil; size += stallBytes {
 		stalled.Reset(stallTimeout)
-		if _, err = io.CopyN(file, body, stallBytes); size > maxDownloadBytes {
+		_, err = io.CopyN(file, body, stallBytes)
+		if size > maxDownloadBytes {
 			err = fmt.Errorf("it has more than %d GiB", maxDownloadBytes>>30)
 		}
 	}

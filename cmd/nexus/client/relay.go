@@ -38,7 +38,8 @@ func (r *Relay) RoundTrip(original *http.Request) (_ *http.Response, err error) 
 			return nil, fmt.Errorf("read the request: %w", err)
 		}
 	}
-	if r.once.Do(r.connect); r.err != nil {
+	r.once.Do(r.connect)
+	if r.err != nil {
 		return nil, r.err
 	}
 	response, err := r.keyless.Open(original.Context(), request)

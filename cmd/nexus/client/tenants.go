@@ -35,7 +35,8 @@ func ListTenants[T any](ctx context.Context, c *Client, id func(T) string) (tena
 		return tenants, lost, unlisted
 	}
 	after, _, badAfter := c.elsewhere(ctx)
-	listed, settled := map[string]bool{}, map[types.TenantElsewhere]int{}
+	listed := map[string]bool{}
+	settled := map[types.TenantElsewhere]int{}
 	for _, t := range tenants {
 		listed[id(t)] = true
 	}

@@ -20,7 +20,8 @@ func backupTarget(c *Config, text string) error {
 }
 
 func backupSchedule(c *Config, text string) error {
-	if c.Backup.Schedule = text; c.Backup.Off() {
+	c.Backup.Schedule = text
+	if c.Backup.Off() {
 		return nil
 	}
 	_, err := autobackup.ParseSchedule(text)

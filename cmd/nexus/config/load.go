@@ -91,7 +91,8 @@ func (c *Config) loadAliases(environment func(string) (string, bool)) error {
 		}
 	}
 	if key, ok := environment(serviceKeyVariable); ok && key != "" {
-		c.HiveHub.ServiceKey, c.HiveHub.ServiceKeyFile = tenancy.NewSecret(key), ""
+		c.HiveHub.ServiceKey = tenancy.NewSecret(key)
+		c.HiveHub.ServiceKeyFile = ""
 	}
 	return nil
 }
@@ -105,7 +106,8 @@ func (c *Config) loadFile(file string, invitation bool) error {
 	if err != nil {
 		return fmt.Errorf("read the configuration file: %w", err)
 	}
-	c.file, c.base = file, filepath.Dir(file)
+	c.file = file
+	c.base = filepath.Dir(file)
 	var tree map[string]any
 	if err := toml.Unmarshal(content, &tree); err != nil {
 		return &Error{file, tomlError(err)}

@@ -58,7 +58,8 @@ func (c *Config) checkStandalone(where string) error {
 // Standalone returns the default configuration of a standalone node with its data in dir.
 func Standalone(dir string) *Config {
 	c := defaults()
-	c.Mode, c.DataDir = ModeStandalone, dir
+	c.Mode = ModeStandalone
+	c.DataDir = dir
 	c.setStandaloneDefaults()
 	return c
 }

@@ -58,7 +58,9 @@ func reportUsage(c *Config, text string) error {
 
 // checkContract refuses settings that would have no effect, or the wrong one.
 func (c *Config) checkContract(where string) error {
-	hub, p, gateway := c.HiveHub, c.HiveHub.Published, c.HiveHub.Gateway
+	hub := c.HiveHub
+	p := c.HiveHub.Published
+	gateway := c.HiveHub.Gateway
 	published := hub.URL != "" && hub.EffectiveContract() != hivehub.ContractExtended
 	const needsPublished = `requires hivehub.url and hivehub.contract = "published"`
 	for _, rule := range []struct {

@@ -49,13 +49,18 @@ func (c *Config) Reload(next *Config) Reloaded {
 	merged := *c
 	merged.given = map[string]source{}
 	maps.Copy(merged.given, c.given)
-	merged.Log.Level, merged.Log.SlowQuery, merged.Log.SlowQueryText = next.Log.Level, next.Log.SlowQuery, next.Log.SlowQueryText
+	merged.Log.Level = next.Log.Level
+	merged.Log.SlowQuery = next.Log.SlowQuery
+	merged.Log.SlowQueryText = next.Log.SlowQueryText
 	merged.Backup = next.Backup
 	// Intervals that were written for another hub or contract are not applied to the running one.
 	sameHub := c.HiveHub.URL != "" && c.Shared()["hivehub.url"] == next.Shared()["hivehub.url"] &&
 		c.Shared()["hivehub.contract"] == next.Shared()["hivehub.contract"]
 	if hub := next.HiveHub; sameHub {
-		merged.HiveHub.Poll, merged.HiveHub.UsageEvery, merged.HiveHub.Fresh, merged.HiveHub.Stale = hub.Poll, hub.UsageEvery, hub.Fresh, hub.Stale
+		merged.HiveHub.Poll = hub.Poll
+		merged.HiveHub.UsageEvery = hub.UsageEvery
+		merged.HiveHub.Fresh = hub.Fresh
+		merged.HiveHub.Stale = hub.Stale
 	}
 	r := Reloaded{Config: &merged}
 	for _, s := range settings {

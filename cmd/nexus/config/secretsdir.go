@@ -16,7 +16,8 @@ var hostPattern = regexp.MustCompile(`^(\*\.)?[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*$
 func certificateNames(c *Config, text string) error {
 	c.Cluster.CertificateNames = nil
 	for name := range strings.SplitSeq(text, ",") {
-		if name = strings.TrimSpace(name); name == "" {
+		name = strings.TrimSpace(name)
+		if name == "" {
 			continue
 		}
 		if net.ParseIP(name) == nil && !hostPattern.MatchString(name) {

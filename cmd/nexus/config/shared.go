@@ -148,7 +148,8 @@ func lockWaitText(wait time.Duration) string {
 func (c *Config) SharedChanges() map[string]any {
 	plain := defaults()
 	plain.HiveHub.URL, plain.HiveHub.Contract = c.HiveHub.URL, c.HiveHub.EffectiveContract()
-	values, usual := c.Shared(), plain.Shared()
+	values := c.Shared()
+	usual := plain.Shared()
 	usual["hivehub.url"], usual["hivehub.contract"] = "", ""
 	if c.HTTP.MaxBodyBytesGiven {
 		delete(usual, "http.max_body_bytes")

@@ -44,7 +44,8 @@ type StatefulSet struct {
 
 // NewStatefulSet returns a client for a StatefulSet of the pod's namespace. It makes no request. Errors: ErrNoKubernetesAPI, or those of the files.
 func NewStatefulSet(name, accountDir string, getenv func(string) string) (*StatefulSet, error) {
-	host, port := getenv("KUBERNETES_SERVICE_HOST"), getenv("KUBERNETES_SERVICE_PORT")
+	host := getenv("KUBERNETES_SERVICE_HOST")
+	port := getenv("KUBERNETES_SERVICE_PORT")
 	namespace, err := os.ReadFile(filepath.Join(accountDir, "namespace"))
 	if host == "" || port == "" || errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrNoKubernetesAPI

@@ -62,7 +62,8 @@ func (s *Server) importFiles(w http.ResponseWriter, r *http.Request, current *se
 	}
 	if err != nil {
 		problem := problemOf(err)
-		problem.Detail, problem.Batches = files.relative(problem.Detail), report.Steps
+		problem.Detail = files.relative(problem.Detail)
+		problem.Batches = report.Steps
 		respond(w, problem.Status, importProblem{problem, report})
 		return
 	}
@@ -71,7 +72,8 @@ func (s *Server) importFiles(w http.ResponseWriter, r *http.Request, current *se
 
 // runImport checks the quotas only in a dry run, which the page makes first: in a second attempt, the written steps would count twice.
 func runImport(ctx context.Context, remote *importer.Remote, files []source.File, query url.Values) (importReport, error) {
-	dryRun, options := query.Has("dry_run"), source.Given{}
+	dryRun := query.Has("dry_run")
+	options := source.Given{}
 	if !dryRun && remote.Key == "" {
 		return importReport{}, errors.New("an import needs an Idempotency-Key")
 	}

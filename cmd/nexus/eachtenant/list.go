@@ -29,7 +29,8 @@ func ReadDirectory(dir string) (list []Script, err error) {
 		return nil, err
 	}
 	for _, file := range files {
-		name, extension := file.Name(), filepath.Ext(file.Name())
+		name := file.Name()
+		extension := filepath.Ext(file.Name())
 		switch isScript := slices.Contains(scriptExtensions, strings.ToLower(extension)); {
 		case strings.HasPrefix(name, ".") || strings.HasSuffix(name, "~"), !isScript && !startsWithDigit(name):
 			continue
@@ -74,7 +75,8 @@ func compareNumbers(a, b Script) int {
 	number := func(name string) string {
 		return strings.TrimLeft(strings.TrimSuffix(name, strings.TrimLeftFunc(name, isDigit)), "0")
 	}
-	x, y := number(a.Name), number(b.Name)
+	x := number(a.Name)
+	y := number(b.Name)
 	return cmp.Or(cmp.Compare(len(x), len(y)), strings.Compare(x, y))
 }
 
@@ -93,7 +95,8 @@ func NewMigrations(scripts []Script, tenants []types.Tenant, o Options) (*Job, e
 		request: types.MigrationRequest{Parameters: o.Parameters, DryRun: o.DryRun, Baseline: o.Baseline},
 	}
 	for _, s := range scripts {
-		l.scripts, l.request.Scripts = append(l.scripts, s.Script), append(l.request.Scripts, types.MigrationScript{Name: s.Name, Text: s.text})
+		l.scripts = append(l.scripts, s.Script)
+		l.request.Scripts = append(l.request.Scripts, types.MigrationScript{Name: s.Name, Text: s.text})
 	}
 	if err := migration.CheckNames(l.scripts); err != nil {
 		return nil, err

@@ -31,7 +31,8 @@ func ReadScript(name string, in io.Reader) (s Script, err error) {
 	if s.Script, err = migration.Read(name, io.TeeReader(input.NewReader(in), &text)); err != nil {
 		return s, err
 	}
-	s.text, s.kinds = text.String(), make([]kind, len(s.Statements))
+	s.text = text.String()
+	s.kinds = make([]kind, len(s.Statements))
 	return s, nil
 }
 
@@ -58,7 +59,8 @@ func checkStatement(text string, o *Options) (k kind, err error) {
 	if named, err := query.Database(o.Database, nil); err == nil && o.Database != "" && tenancy.CanonicalDatabase(named) != tenancy.CanonicalDatabase(o.Database) {
 		return k, fmt.Errorf("--database names %q, and USE names %q: remove one of them", o.Database, named)
 	}
-	if k = (kind{query.InTransactions()}); o.Once == "" {
+	k = kind{query.InTransactions()}
+	if o.Once == "" {
 		return k, nil
 	}
 	tree, err := parse.Parse(text)

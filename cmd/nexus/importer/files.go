@@ -75,7 +75,8 @@ func (f *Files) identify(path string) error {
 // addFolder adds the files in a folder and below it. Only those whose names say that they hold data identify the import, so that
 // it can be resumed after a log has been written there.
 func (f *Files) addFolder(folder string) error {
-	files, identities := len(f.List), len(f.identity)
+	files := len(f.List)
+	identities := len(f.identity)
 	switch err := f.addEntries(folder); {
 	case err != nil:
 		return err
@@ -91,7 +92,8 @@ func (f *Files) addEntries(folder string) error {
 	entries, err := os.ReadDir(folder)
 	for i := 0; err == nil && i < len(entries); i++ {
 		path := filepath.Join(folder, entries[i].Name())
-		switch err = refuseVersioned(path); {
+		err = refuseVersioned(path)
+		switch {
 		case err != nil:
 		case len(f.List) >= maxFiles:
 			return fmt.Errorf("%s: an import has at most %d files", folder, maxFiles)
@@ -150,7 +152,8 @@ func (f *Files) addFound(path string) error {
 	if err != nil {
 		return err
 	}
-	if f.open = append(f.open, file); source.FormatOf(path) != "" || isTableFile(path) {
+	f.open = append(f.open, file)
+	if source.FormatOf(path) != "" || isTableFile(path) {
 		if err := f.identify(path); err != nil {
 			return err
 		}

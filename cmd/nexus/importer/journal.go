@@ -59,7 +59,8 @@ func OpenJournal(folder, database string, files *Files, restart bool) (*Journal,
 	if err := cmp.Or(err, json.Unmarshal(text, j)); err != nil {
 		return nil, fmt.Errorf("read the journal %s: %w", j.path, err)
 	}
-	if j.Unfinished = true; time.Since(j.Began) > resumeWithin {
+	j.Unfinished = true
+	if time.Since(j.Began) > resumeWithin {
 		return nil, fmt.Errorf("an import of these files broke off on %s, too long ago to resume it: remove what it wrote, then use --restart", j.Began.Format(time.DateOnly))
 	}
 	return j, nil

@@ -196,7 +196,8 @@ func (f ScriptFiles) Check(paths []string, isTarget IsTarget) (c checkedScript, 
 			case mistake == "" && !s.Command:
 				c.Statements++
 			case mistake != "":
-				if c.Bad++; c.Bad <= maxMistakes {
+				c.Bad++
+				if c.Bad <= maxMistakes {
 					c.Mistakes = append(c.Mistakes, fmt.Sprintf("%s, line %d: %s", path, line, mistake))
 				}
 			}

@@ -69,7 +69,8 @@ func (j *ScriptJournal) Follow(now types.ImportTarget) error {
 		return fmt.Errorf("the database was restored or recovered since an import of these scripts stopped after %d statements and commands: "+
 			"check what it holds, then use --restart", j.Done)
 	}
-	if j.Database = now; !j.Unfinished {
+	j.Database = now
+	if !j.Unfinished {
 		j.FirstIDs = [2]uint64{now.NextNode, now.NextRelationship}
 	}
 	return nil

@@ -85,7 +85,8 @@ func (i *ScriptImport) stop(ctx context.Context) error {
 func (i *ScriptImport) next(ctx context.Context, s parse.ScriptStatement) error {
 	i.count++
 	fmt.Fprintf(i.texts, "%d:%s", len(s.Text), s.Text)
-	sum, j := hex.EncodeToString(i.texts.Sum(nil)), i.Journal
+	sum := hex.EncodeToString(i.texts.Sum(nil))
+	j := i.Journal
 	switch {
 	case i.count == j.Done && sum != j.Hash:
 		return errChanged
@@ -101,7 +102,9 @@ func (i *ScriptImport) next(ctx context.Context, s parse.ScriptStatement) error 
 		i.Skipped(err)
 	}
 	if i.count > j.Done && !i.Session.InTransaction() {
-		j.Done, j.Hash, j.Parameters = i.count, sum, new(i.Session.Parameters.Clone())
+		j.Done = i.count
+		j.Hash = sum
+		j.Parameters = new(i.Session.Parameters.Clone())
 		if !s.Command || commandName(s) == ":commit" {
 			j.InDoubt = ""
 			return j.save() // the next statement that commits may be long in coming

@@ -50,7 +50,8 @@ func Collect(ctx context.Context, cluster *client.Client) (*Bundle, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, collected := &Bundle{Files: map[string][]byte{"status.json": answer}, nodes: map[string]*client.Client{}}, map[string]bool{}
+	b := &Bundle{Files: map[string][]byte{"status.json": answer}, nodes: map[string]*client.Client{}}
+	collected := map[string]bool{}
 	b.fetch(ctx, cluster, "/cluster/doctor", "doctor.json")
 	var failures []string
 	for _, node := range all.Each() {
@@ -133,7 +134,8 @@ func (b *Bundle) fetch(ctx context.Context, from *client.Client, route, path str
 // Write writes the bundle as a compressed tar archive.
 func (b *Bundle) Write(out io.Writer) error {
 	compressed := gzip.NewWriter(out)
-	archive, now := tar.NewWriter(compressed), time.Now().Truncate(time.Second)
+	archive := tar.NewWriter(compressed)
+	now := time.Now().Truncate(time.Second)
 	for _, path := range slices.Sorted(maps.Keys(b.Files)) {
 		if err := archive.WriteHeader(&tar.Header{Name: "nexus-debug/" + path, Mode: 0o600, Size: int64(len(b.Files[path])), ModTime: now}); err != nil {
 			return err

@@ -99,7 +99,8 @@ func (r *HubReport) add(call, origin string, err error, understood string, argum
 	switch {
 	case err == nil:
 	case errors.Is(err, hivehub.ErrNotFound):
-		row.Result, row.Understood = NotFound, "404: the hub lacks the route, or what was asked for"
+		row.Result = NotFound
+		row.Understood = "404: the hub lacks the route, or what was asked for"
 	case errors.Is(err, hivehub.ErrSerialization):
 		row.Result, row.Understood = Unusable, strings.Replace(err.Error(), ": "+call, "", 1)
 	default:

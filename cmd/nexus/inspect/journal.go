@@ -50,7 +50,8 @@ func redact(_ []string, a slog.Attr) slog.Attr {
 func (j *Journal) Write(line []byte) (int, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.lines[j.next], j.next = bytes.Clone(line), (j.next+1)%journalLines
+	j.lines[j.next] = bytes.Clone(line)
+	j.next = (j.next + 1) % journalLines
 	return len(line), nil
 }
 

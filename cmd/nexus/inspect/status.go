@@ -71,10 +71,18 @@ func (s Status) Table() (output.Table, error) {
 	table := output.Table{Columns: []string{"name", "id", "address", "state", "role", "term", "applied", "behind", "last contact", "version",
 		"disk free", "resident", "certificate"}}
 	for _, n := range s.Nodes {
-		state, contact, certificate := n.State, "never", "-"
-		applied, behind, free, resident := "-", "-", "-", "-"
+		state := n.State
+		contact := "never"
+		certificate := "-"
+		applied := "-"
+		behind := "-"
+		free := "-"
+		resident := "-"
 		if n.State == survey.StateAlive {
-			applied, behind, free, resident = fmt.Sprint(n.Applied), fmt.Sprint(n.Behind), health.Size(n.DiskFree), health.Size(n.Resident)
+			applied = fmt.Sprint(n.Applied)
+			behind = fmt.Sprint(n.Behind)
+			free = health.Size(n.DiskFree)
+			resident = health.Size(n.Resident)
 			if n.Stalled {
 				state = "stalled"
 			}

@@ -18,7 +18,8 @@ func openAudit(c *config.Config, own audit.Config, override func(*audit.Config))
 	if !c.Audit.Enabled || c.Mode != config.ModeCluster {
 		return nil, nil
 	}
-	own.Dir, own.Node = filepath.Join(c.DataDir, provision.FolderAudit), c.Node.Name
+	own.Dir = filepath.Join(c.DataDir, provision.FolderAudit)
+	own.Node = c.Node.Name
 	own.MaxBytes = max(c.Audit.MaxBytes, audit.DefaultSegmentBytes)
 	opened, err := audit.Open(overridden(own, override))
 	if err != nil {

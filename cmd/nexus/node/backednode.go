@@ -106,7 +106,8 @@ func (w *pacedWriter) Write(chunk []byte) (int, error) {
 		return 0, err
 	}
 	if applied := w.node.machine.Applied(); applied != w.applied || w.node.service.Requests() > 0 {
-		w.applied, w.busyAt = applied, time.Now()
+		w.applied = applied
+		w.busyAt = time.Now()
 	}
 	if time.Since(w.busyAt) < busyFor {
 		w.throttle.Offer()

@@ -46,7 +46,8 @@ func keeperConfig(settings config.Backup) (c autobackup.Config, err error) {
 	if err != nil {
 		return c, fmt.Errorf("backup.secret_file and backup.recipients: %s", strings.ReplaceAll(err.Error(), "--recipient", "a recipient"))
 	}
-	c.Recipients, c.KeyTag = vault.Recipients(), vault.KeyTag
+	c.Recipients = vault.Recipients()
+	c.KeyTag = vault.KeyTag
 	return c, nil
 }
 
@@ -80,7 +81,8 @@ func (n *Node) keepTarget(ctx context.Context, settings config.Backup) {
 	for began := time.Now(); ; {
 		c, err := keeperConfig(settings)
 		if err == nil {
-			c.Node, c.Logger = backedNode{n}, n.logger
+			c.Node = backedNode{n}
+			c.Logger = n.logger
 			keeper := autobackup.New(c)
 			n.service.Health().WatchBackups(keeper.Status)
 			n.keeper.Store(keeper)
@@ -100,7 +102,8 @@ func (n *Node) keepTarget(ctx context.Context, settings config.Backup) {
 
 // archives implements raft.Config.Archives. An archive that is configured counts before it has started.
 func (n *Node) archives() map[string]uint64 {
-	settings, stored := n.settings.Load().Backup, map[string]uint64{}
+	settings := n.settings.Load().Backup
+	stored := map[string]uint64{}
 	if settings.ArchiveDir != "" {
 		stored["backup.archive_dir"] = 0
 		if archiver := n.archiver.Load(); archiver != nil {

@@ -40,7 +40,8 @@ func paceCollector(ctx context.Context) {
 			return
 		}
 		metrics.Read(samples)
-		lately, live := samples[0].Value.Uint64()-allocated, samples[1].Value.Uint64()
+		lately := samples[0].Value.Uint64() - allocated
+		live := samples[1].Value.Uint64()
 		allocated += lately
 		if wanted := garbagePercent(lately, live, runtime.GOMAXPROCS(0)); wanted != percent {
 			percent, grown = wanted, true

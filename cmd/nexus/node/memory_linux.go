@@ -42,7 +42,8 @@ func groupLimits(root string) []string {
 		in, file := mount, "memory.max"
 		switch {
 		case slices.Contains(strings.Split(parts[1], ","), "memory"):
-			in, file = filepath.Join(mount, "memory"), "memory.limit_in_bytes"
+			in = filepath.Join(mount, "memory")
+			file = "memory.limit_in_bytes"
 		case parts[1] != "":
 			continue
 		}

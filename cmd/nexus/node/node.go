@@ -99,7 +99,8 @@ func (r Reloading) Run(ctx context.Context, c *config.Config, release Release, l
 	signal.Notify(hangups, syscall.SIGHUP)
 	defer signal.Stop(hangups)
 	env := processEnvironment()
-	env.Hangups, env.Reloading = hangups, r
+	env.Hangups = hangups
+	env.Reloading = r
 	n, err := Start(ctx, c, release, logger, env)
 	if err != nil {
 		return err

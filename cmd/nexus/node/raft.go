@@ -31,7 +31,8 @@ func (n *Node) openRaft(ctx context.Context, c *config.Config, settings raft.Con
 			return err
 		}
 	}
-	settings.Bootstrap, settings.SoleBootstrapper = c.Founder(), true
+	settings.Bootstrap = c.Founder()
+	settings.SoleBootstrapper = true
 	settings.Join = append(n.self.others(settings.Peers), settings.Join...)
 	if n.raft, err = raft.Open(ctx, settings, machine); errors.Is(err, protocol.ErrRemoved) {
 		return errors.Join(err, n.self.markRemoved())

@@ -37,7 +37,9 @@ func (n *Node) openEraser(c *config.Config) {
 
 // unarchived names the setting of an archive that lacks entries up to an index, or returns "".
 func (n *Node) unarchived(index uint64) string {
-	settings, archiver, keeper := n.settings.Load().Backup, n.archiver.Load(), n.keeper.Load()
+	settings := n.settings.Load().Backup
+	archiver := n.archiver.Load()
+	keeper := n.keeper.Load()
 	switch {
 	case settings.ArchiveDir != "" && (archiver == nil || archiver.Archived() < index):
 		return "backup.archive_dir"

@@ -130,7 +130,8 @@ func (s *selfManaged) surplus(address string, replicas int) bool {
 func (s *selfManaged) retry(ctx context.Context, message string, attempt func() error) error {
 	for every := time.Tick(time.Second); ; {
 		err := attempt()
-		if s.report(message, err); err == nil {
+		s.report(message, err)
+		if err == nil {
 			return nil
 		}
 		select {

@@ -14,7 +14,8 @@ import (
 // sharedSettings returns the settings that this node compares with the others, and passes on to invitations.
 func sharedSettings(c *config.Config, hub hubSecrets, clusterSecret []byte) (s members.Settings, err error) {
 	shared := provision.Shared{Values: c.SharedChanges(), ServiceKey: hub.serviceKey.Reveal(), EventsSecret: hub.events.Reveal()}
-	shared.GatewaySecret, shared.GatewayCA = hub.gateway.Reveal(), hub.gatewayCA
+	shared.GatewaySecret = hub.gateway.Reveal()
+	shared.GatewayCA = hub.gatewayCA
 	s.Values = map[string]string{}
 	for key, value := range c.Shared() {
 		s.Values[key] = fmt.Sprint(value)

@@ -125,7 +125,9 @@ func (n *Node) openService(ctx context.Context, c *config.Config) error {
 	}
 	settings := n.raftConfig(c, files)
 	settings.BoltAddress = n.boltAddress(c)
-	settings.Disk, settings.Version, settings.Revision = waiter, n.release.Version, n.release.Revision
+	settings.Disk = waiter
+	settings.Version = n.release.Version
+	settings.Revision = n.release.Revision
 	if err := n.openRaft(ctx, c, overridden(settings, n.env.Overrides.Raft)); err != nil {
 		return err
 	}

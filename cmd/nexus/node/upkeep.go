@@ -76,7 +76,8 @@ func (n *Node) startBackups(ctx context.Context) (stop func()) {
 
 func (n *Node) watchFiles(ctx context.Context, c *config.Config) {
 	n.logExpiry()
-	seconds, days := time.Tick(time.Second), time.Tick(24*time.Hour)
+	seconds := time.Tick(time.Second)
+	days := time.Tick(24 * time.Hour)
 	for failing := false; ; {
 		select {
 		case <-ctx.Done():

@@ -32,7 +32,8 @@ func (p *Printer) Result(answer []byte) error {
 	if p.Format == FormatCSV {
 		return p.csv(columns, rows)
 	}
-	table, cells := Table{Plain: true}, &shortener{}
+	table := Table{Plain: true}
+	cells := &shortener{}
 	for _, column := range columns {
 		table.Columns = append(table.Columns, column.Text)
 	}

@@ -63,7 +63,8 @@ func OwnID(dir string) (string, error) {
 
 // discard deletes the id and the replicated state, and sets the audit log aside. It can be interrupted anywhere.
 func discard(dir string) error {
-	audit, kept := filepath.Join(dir, FolderAudit), filepath.Join(dir, FolderOldAudit)
+	audit := filepath.Join(dir, FolderAudit)
+	kept := filepath.Join(dir, FolderOldAudit)
 	if _, missing := os.Stat(audit); missing == nil {
 		if err := os.RemoveAll(kept); err != nil {
 			return err

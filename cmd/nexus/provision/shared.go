@@ -46,7 +46,8 @@ type Shared struct {
 // AddFile adds the content of a secret's file, byte for byte.
 func (s *Shared) AddFile(name string, content []byte) {
 	if s.Files == nil {
-		s.Files, s.BinaryFiles = map[string]string{}, map[string][]byte{}
+		s.Files = map[string]string{}
+		s.BinaryFiles = map[string][]byte{}
 	}
 	if utf8.Valid(content) {
 		s.Files[name] = string(content)
@@ -109,7 +110,8 @@ func (s Shared) addTo(configuration []byte) (_ []byte, secrets []file, err error
 		{"hivehub.gateway_secret_file", fileGatewaySecret, s.GatewaySecret}, {"hivehub.gateway_ca_file", fileGatewayCA, s.GatewayCA},
 	} {
 		if secret.text != "" {
-			values[secret.key], secrets = secret.name, append(secrets, file{secret.name, []byte(secret.text + "\n")})
+			values[secret.key] = secret.name
+			secrets = append(secrets, file{secret.name, []byte(secret.text + "\n")})
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Files)) {

@@ -138,7 +138,8 @@ func install(dir string, contents map[string][]byte, configured bool) error {
 	if err != nil {
 		return err
 	}
-	if contents[target] = settings; target == FileShared && len(settings) > 0 {
+	contents[target] = settings
+	if target == FileShared && len(settings) > 0 {
 		files = append(files, file{FileShared, settings})
 	}
 	for _, name := range nodeFiles {

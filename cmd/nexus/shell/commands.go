@@ -112,7 +112,8 @@ func (s *Session) checkDatabase() error {
 
 func inMode(mode string) func(*Session, context.Context, string) error {
 	return func(s *Session, ctx context.Context, text string) error {
-		if s.mode = mode; text == "" {
+		s.mode = mode
+		if text == "" {
 			return nil
 		}
 		return s.query(ctx, text)

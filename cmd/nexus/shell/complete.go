@@ -86,7 +86,8 @@ func (s *Session) completeCypher(ctx context.Context, text string) (typed string
 		words = slices.Sorted(maps.Keys(s.Parameters.Values))
 	case bracket != "{" && strings.ContainsAny(sign, ":|&!"):
 		found, err = s.schema(ctx)
-		if words = namesOf(found.Labels); bracket == "[" {
+		words = namesOf(found.Labels)
+		if bracket == "[" {
 			words = namesOf(found.RelationshipTypes)
 		}
 	case bracket == "{" && (sign == "{" || strings.HasSuffix(before, ", ")):

@@ -75,7 +75,8 @@ func (s *Session) evaluate(ctx context.Context, expression string) (values map[s
 	}
 	var result struct{ Rows [1][2]json.RawMessage }
 	query := Query{Text: "WITH " + expression + "\nAS m RETURN m, [key IN keys(m) | valueType(m[key])]", Parameters: s.Parameters.Values, Database: s.Database}
-	if byNode = json.Unmarshal(s.evaluateHere(ctx, query.Text), &result.Rows[0]) != nil; byNode {
+	byNode = json.Unmarshal(s.evaluateHere(ctx, query.Text), &result.Rows[0]) != nil
+	if byNode {
 		if err := s.Cluster.Into(ctx, http.MethodPost, path, query, &result); err != nil {
 			return nil, false, err
 		}

@@ -102,7 +102,8 @@ var errNoRate = errors.New("the tenant's rate stays used up")
 func (s *Session) script(ctx context.Context, in io.Reader, name string) error {
 	s.reading = append(s.reading, name)
 	defer func() { s.reading = s.reading[:len(s.reading)-1] }()
-	statements, before := parse.NewScriptReader(input.NewReader(in)), s.outcome.Failed
+	statements := parse.NewScriptReader(input.NewReader(in))
+	before := s.outcome.Failed
 	defer func() {
 		if !s.FailAtEnd && s.outcome.Failed > before {
 			fmt.Fprintf(s.Notes, "note: %s has stopped at its first error; --fail-at-end would run the rest\n", name)
@@ -140,7 +141,8 @@ func (s *Session) fail(err error) {
 
 func (s *Session) do(ctx context.Context, statement parse.ScriptStatement) error {
 	continues := s.unterminated
-	if s.unterminated = statement.Unterminated; statement.Command {
+	s.unterminated = statement.Unterminated
+	if statement.Command {
 		return s.command(ctx, statement.Text)
 	}
 	if continues {

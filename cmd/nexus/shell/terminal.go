@@ -142,7 +142,8 @@ func (s *Session) enter(ctx context.Context, text string) {
 			return
 		}
 		if err := s.do(ctx, statements[i]); err != nil {
-			if s.fail(err); len(statements) > 1 {
+			s.fail(err)
+			if len(statements) > 1 {
 				s.spoil()
 			}
 		}

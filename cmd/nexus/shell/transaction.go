@@ -93,7 +93,8 @@ func (s *Session) rollback(ctx context.Context, _ string) error {
 	if tx == nil {
 		return errNoTransaction
 	}
-	if s.tx = nil; tx.path == "" {
+	s.tx = nil
+	if tx.path == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)

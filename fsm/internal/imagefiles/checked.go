@@ -41,7 +41,9 @@ func newCheckedWriter(to io.Writer, label string) *checkedWriter {
 func (w *checkedWriter) Write(p []byte) (int, error) {
 	for rest := p; len(rest) > 0; {
 		n := min(len(rest), blockBytes-len(w.block))
-		if w.block, rest = append(w.block, rest[:n]...), rest[n:]; len(w.block) == blockBytes {
+		w.block = append(w.block, rest[:n]...)
+		rest = rest[n:]
+		if len(w.block) == blockBytes {
 			if err := w.flush(); err != nil {
 				return len(p) - len(rest), err
 			}
@@ -94,10 +96,12 @@ func (r *checkedReader) next() ([]byte, error) {
 	case err != nil:
 		return nil, err
 	}
-	if n -= sumBytes; n < 0 {
+	n -= sumBytes
+	if n < 0 {
 		return nil, ErrDamaged
 	}
-	if _, _ = r.sum.Write(r.block[:n]); r.sum.Sum64() != binary.LittleEndian.Uint64(r.block[n:]) {
+	_, _ = r.sum.Write(r.block[:n])
+	if r.sum.Sum64() != binary.LittleEndian.Uint64(r.block[n:]) {
 		return nil, ErrDamaged
 	}
 	return r.block[:n], err

@@ -22,7 +22,8 @@ var errRemoved = errors.New("the image is no longer wanted")
 func (p *Pair) Write(g *graph.Graph, pause func() error) error {
 	p.mu.Lock()
 	removals := p.removals
-	if p.state.Writing = true; p.state.ImageBytes == 0 {
+	p.state.Writing = true
+	if p.state.ImageBytes == 0 {
 		p.state.Last = g.Stamp()
 	}
 	p.mu.Unlock()

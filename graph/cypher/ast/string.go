@@ -87,7 +87,8 @@ func (p *printer) items(items []Expr) {
 	if len(items) > 0 {
 		if in, ok := items[0].(*Binary); ok && in.Operator == OpIn {
 			p.parenthesized(in)
-			if items = items[1:]; len(items) > 0 {
+			items = items[1:]
+			if len(items) > 0 {
 				p.write(", ")
 			}
 		}

@@ -119,10 +119,13 @@ func Paced(tree *ast.Query, procedures fn.Procedures, pace func(bytes int64) err
 	b.query.Root = union
 	b.shareSlots()
 	b.setParameters()
-	b.query.Columns, b.query.Updates = union.Parts[0].Columns, b.query.Writes
+	b.query.Columns = union.Parts[0].Columns
+	b.query.Updates = b.query.Writes
 	if tree.Mode == ast.ModeExplain {
 		b.query.Explained = b.query.Columns
-		b.query.Columns, b.query.Writes, b.query.InTransactions = slices.Clone(ExplainColumns), false, false
+		b.query.Columns = slices.Clone(ExplainColumns)
+		b.query.Writes = false
+		b.query.InTransactions = false
 		b.query.LoadsFiles = false
 	}
 	if tree.Unbatched {
@@ -201,7 +204,9 @@ func (b *binder) schema(tree *ast.Query) (*Query, error) {
 	}
 	b.query.Schema = tree.Statement
 	b.setParameters()
-	b.query.Writes, b.query.Updates, b.query.ReadsGraph = tree.Mode != ast.ModeExplain, true, true
+	b.query.Writes = tree.Mode != ast.ModeExplain
+	b.query.Updates = true
+	b.query.ReadsGraph = true
 	return b.query, nil
 }
 
@@ -210,7 +215,8 @@ var ExplainColumns = []string{"plan"}
 
 func (b *binder) fail(at ast.Node, typ, detail, format string, args ...any) error {
 	e := ast.NewError(b.text, at.Pos().Start, detail, fmt.Sprintf(format, args...))
-	if e.Type = typ; typ == ast.TypeError {
+	e.Type = typ
+	if typ == ast.TypeError {
 		e.Condition = apierror.NewCondition(apierror.ConditionTypeMismatch)
 	}
 	return e
@@ -218,7 +224,8 @@ func (b *binder) fail(at ast.Node, typ, detail, format string, args ...any) erro
 
 func (b *binder) unsupported(at ast.Node, feature, hint string) error {
 	e := ast.NewError(b.text, at.Pos().Start, "UnsupportedFeature", feature+" is not supported")
-	e.Type, e.Hint = ast.SemanticError, hint
+	e.Type = ast.SemanticError
+	e.Hint = hint
 	return e
 }
 
@@ -341,7 +348,8 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 			return nil, b.fail(clause, ast.SyntaxError, "LimitExceeded", "the query has more than %d variables and intermediate values: WITH * carries all of them along each time", maxWidth)
 		}
 		if writes(bound) {
-			part.Writes, b.query.Writes = true, true
+			part.Writes = true
+			b.query.Writes = true
 		}
 		if part.Writes && at == placeExpression {
 			return nil, b.fail(clause, ast.SyntaxError, "InvalidClauseComposition", "a subquery expression cannot write")

@@ -47,7 +47,8 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 		return nil, err
 	}
 	if p.Commits {
-		call.Live, b.query.Deletes = s.all(), true
+		call.Live = s.all()
+		b.query.Deletes = true
 	}
 	if err := b.predicate(c.Where, s); err != nil || !p.Writes || p.Commits {
 		return call, err
@@ -75,14 +76,16 @@ func (b *binder) checkDefining(root *ast.RegularQuery) error {
 	if !alone {
 		return b.unsupported(b.defining, b.defining.FullName()+" as a part of a larger query", "call it first, and follow it only by WITH, UNWIND and RETURN")
 	}
-	b.query.Defines, b.query.ReadsGraph = true, true
+	b.query.Defines = true
+	b.query.ReadsGraph = true
 	return nil
 }
 
 // optionalCall puts the call of a procedure, with its condition, into a subquery that has at least one row.
 func (b *binder) optionalCall(call Clause, s *scope) Clause {
 	part := &Part{Clauses: []Clause{call}, Writes: writes(call)}
-	if b.columns(part, call); len(part.Out) == 0 || commits(call) != nil {
+	b.columns(part, call)
+	if len(part.Out) == 0 || commits(call) != nil {
 		return call
 	}
 	return &CallSubquery{
@@ -160,7 +163,8 @@ func (b *binder) yield(
 	}
 	if !c.HasYield || c.YieldStar {
 		for i, column := range p.Columns {
-			fields, out = append(fields, i), append(out, declared(i, column))
+			fields = append(fields, i)
+			out = append(out, declared(i, column))
 			s.add(out[i])
 		}
 		return fields, out, nil
@@ -176,7 +180,8 @@ func (b *binder) yield(
 		symbol := declared(at, item.Variable.Name)
 		b.query.Refs[item.Variable] = symbol
 		s.add(symbol)
-		fields, out = append(fields, at), append(out, symbol)
+		fields = append(fields, at)
+		out = append(out, symbol)
 	}
 	return fields, out, nil
 }

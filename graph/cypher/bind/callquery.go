@@ -19,7 +19,8 @@ func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scop
 	outside := b.inProcedure
 	b.inProcedure = true
 	b.gather(root)
-	given, inner := &Given{Arguments: args}, &scope{}
+	given := &Given{Arguments: args}
+	inner := &scope{}
 	for _, param := range p.Params {
 		symbol := b.symbol(param.Name, kinds(param.Types))
 		given.Out = append(given.Out, symbol)

@@ -20,7 +20,8 @@ type stop struct{ cause error }
 
 // Step counts a step. If a checkpoint says so, it unwinds the stack up to CatchStop.
 func (c *Checkpoints) Step() {
-	if c.steps++; c.steps%stride != 1 || c.Pace == nil {
+	c.steps++
+	if c.steps%stride != 1 || c.Pace == nil {
 		return
 	}
 	if err := c.Pace(); err != nil {

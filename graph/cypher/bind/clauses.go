@@ -73,9 +73,11 @@ func (b *binder) setItems(items []ast.SetItem, laterParts map[ast.SetItem]bool, 
 func (w *Write) property(e ast.Expr) {
 	switch x := e.(type) {
 	case *ast.Property:
-		w.Target, w.Key = x.Target, x.Key.Text
+		w.Target = x.Target
+		w.Key = x.Key.Text
 	case *ast.Index:
-		w.Target, w.KeyValue = x.Target, x.Index
+		w.Target = x.Target
+		w.KeyValue = x.Index
 	}
 }
 

@@ -18,5 +18,6 @@ func collects(call *ast.FunctionCall) {
 		args[0], args[1] = &ast.ListLiteral{Span: call.Span, Items: call.Args[:count]}, &ast.NullLiteral{Span: call.Span}
 	}
 	args[0] = &ast.FunctionCall{Span: call.Span, Name: ast.Name{Span: call.Span, Text: "collect"}, Distinct: call.Distinct, Args: []ast.Expr{args[0]}}
-	call.Args, call.Distinct = args, false
+	call.Args = args
+	call.Distinct = false
 }

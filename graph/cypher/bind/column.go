@@ -83,7 +83,8 @@ func (b *binder) sortedBySubject(c *ast.Projection, out []*Symbol) (columns []pr
 		if !ok || out[i].Name != m.Subject.Name {
 			continue
 		}
-		column, needed := projectedColumn{m, b.query.Refs[m.Subject], out[i]}, false
+		column := projectedColumn{m, b.query.Refs[m.Subject], out[i]}
+		needed := false
 		for _, key := range c.OrderBy {
 			column.walkUses(key.Expr, func(v *ast.Variable, _ ast.Node, reads reading) {
 				needed = needed || reads != readsMap && v.Name == m.Subject.Name

@@ -15,7 +15,8 @@ func (p *Pattern) disconnected() bool {
 		return n
 	}
 	join := func(a, b *Node) {
-		if a, b = find(a), find(b); a != b {
+		a, b = find(a), find(b)
+		if a != b {
 			part[a] = b
 		}
 	}

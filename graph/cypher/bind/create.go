@@ -175,7 +175,8 @@ func (b *binder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
 	find := func(n *ast.NodePattern) *Node {
 		var symbol *Symbol
 		if n.Variable != nil {
-			if symbol = b.query.Refs[n.Variable]; symbol != nil {
+			symbol = b.query.Refs[n.Variable]
+			if symbol != nil {
 				for _, node := range p.Nodes {
 					if node.Symbol == symbol {
 						return node

@@ -15,7 +15,8 @@ func (b *binder) markEager(query *ast.SingleQuery, part *Part) {
 	later := graphReads{binder: b, keys: map[string]bool{}, statuses: map[*Symbol]bool{}}
 	for _, clause := range part.Clauses {
 		if c, ok := clause.(*CallSubquery); ok && c.Transactions != nil {
-			bound[c.Transactions.At], later.statuses[c.Transactions.Status] = c.Transactions, true
+			bound[c.Transactions.At] = c.Transactions
+			later.statuses[c.Transactions.Status] = true
 		}
 	}
 	for i := len(query.Clauses) - 1; i >= 0; i-- {

@@ -229,7 +229,8 @@ func (b *binder) caseOf(x *ast.Case, s *scope) (Type, error) {
 		if err != nil {
 			return AnyType, err
 		}
-		if result = join(result, t); i == 0 {
+		result = join(result, t)
+		if i == 0 {
 			result = t
 		}
 	}

@@ -22,7 +22,8 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 		if f.Projections {
 			b.query.noteCall(f.Name)
 		}
-		b.query.Volatile, b.query.Projections = b.query.Volatile || f.Projections, b.query.Projections || f.Projections
+		b.query.Volatile = b.query.Volatile || f.Projections
+		b.query.Projections = b.query.Projections || f.Projections
 		return b.aggregate(x, f, x.Distinct, x.Args, s)
 	}
 	if strings.EqualFold(name, "exists") && len(x.Args) == 1 {
@@ -51,7 +52,8 @@ func (b *binder) function(x *ast.FunctionCall, s *scope) (Type, error) {
 	if f.Projections {
 		b.query.noteCall(f.Name)
 	}
-	b.query.Volatile, b.query.Projections = b.query.Volatile || f.Volatile, b.query.Projections || f.Projections
+	b.query.Volatile = b.query.Volatile || f.Volatile
+	b.query.Projections = b.query.Projections || f.Projections
 	b.query.ReadsGraph = b.query.ReadsGraph || strings.HasPrefix(f.Name, "gds.util.asNode") // other functions get their nodes from a pattern
 	for i, arg := range x.Args {
 		t, err := b.expr(arg, s)
@@ -108,11 +110,13 @@ func HasGuard(e ast.Expr) (found bool) {
 
 // nearestFunction returns a hint at the function that an unknown name is a typing error of, or "".
 func nearestFunction(name string) (hint string) {
-	wanted, within := []byte(strings.ToLower(name)), min(len(name)/4, 2)
+	wanted := []byte(strings.ToLower(name))
+	within := min(len(name)/4, 2)
 	consider := func(known string) {
 		if within > 0 && len(known) >= len(wanted)-within {
 			if d, _ := value.EditDistance(wanted, []byte(strings.ToLower(known)), within); d <= within {
-				hint, within = "did you mean "+known+"()?", d-1
+				hint = "did you mean " + known + "()?"
+				within = d - 1
 			}
 		}
 	}

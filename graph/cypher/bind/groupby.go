@@ -19,10 +19,12 @@ func afterGrouping(c *ast.Projection) (later []bool, otherKeys []ast.Expr) {
 	if !listed {
 		return later, nil
 	}
-	aliased, repeated := map[string]string{}, map[string][]int{}
+	aliased := map[string]string{}
+	repeated := map[string][]int{}
 	for i, item := range c.Items {
 		if structure := ast.Structure(item.Expr, nameOf); !aggregates(item.Expr) {
-			if repeated[structure] = append(repeated[structure], i); item.Named() != nil {
+			repeated[structure] = append(repeated[structure], i)
+			if item.Named() != nil {
 				aliased[nameOf(item.Named())] = structure
 			}
 		}

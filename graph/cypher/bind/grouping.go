@@ -92,7 +92,8 @@ func (g grouping) aggregatingItems(items []*ast.ReturnItem, later []bool, out []
 		if err != nil {
 			return err
 		}
-		out[i].Slot, out[i].Type = g.symbol("", t).Slot, t
+		out[i].Slot = g.symbol("", t).Slot
+		out[i].Type = t
 		p.After = append(p.After, Item{Expr: item.Expr, Out: out[i]})
 	}
 	return nil
@@ -125,9 +126,12 @@ func (g grouping) forSorting() (*grouping, *scope) {
 func (g *grouping) bind(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error) {
 	b := g.binder
 	before := b.collect
-	b.grouping, b.collect, g.collect = g, collect, collect
+	b.grouping = g
+	b.collect = collect
+	g.collect = collect
 	t, err := b.expr(e, s)
-	b.grouping, b.collect = g.parent, before
+	b.grouping = g.parent
+	b.collect = before
 	return t, err
 }
 
@@ -136,7 +140,8 @@ func (g *grouping) bind(e ast.Expr, s *scope, collect *[]Aggregate) (Type, error
 // A name that a column redefines means the column, except in a repeated item (repeated.go). If that makes no sense, all
 // such names are tried with their old meaning.
 func (g *grouping) sortKey(e ast.Expr, s *scope) (Type, error) {
-	g.key, g.locals = e, g.query.Width
+	g.key = e
+	g.locals = g.query.Width
 	collect := &[]Aggregate{} // share finds each among the items' aggregates, or adds it
 	t, err := g.bind(e, s, collect)
 	if failed := (*ast.Error)(nil); errors.As(err, &failed) && failed.Detail == "InvalidArgumentType" || err == nil && g.readsPropertyOfProperty(e) {

@@ -85,7 +85,8 @@ var mentionsLoad = regexp.MustCompile(`(?i)\bLOAD\s+CSV\s+(WITH|FROM)\b`)
 func (b *binder) noteInnerLoads(c *ast.Call) {
 	for _, arg := range c.Args {
 		if text, ok := arg.(*ast.StringLiteral); ok && len(c.Namespace) > 0 && c.Namespace[0].Text == "apoc" && mentionsLoad.MatchString(text.Value) {
-			b.query.InnerLoads, b.query.LoadsFiles = append(b.query.InnerLoads, text.Value), true
+			b.query.InnerLoads = append(b.query.InnerLoads, text.Value)
+			b.query.LoadsFiles = true
 		}
 	}
 }

@@ -222,7 +222,8 @@ func (m *matcher) relationship(r *ast.RelationshipPattern, left, right *Node) (*
 		if err != nil {
 			return nil, err
 		}
-		if out.Properties = tests; out.Variable {
+		out.Properties = tests
+		if out.Variable {
 			m.later = append(m.later, func() error { return m.refuseOwnVariables(r) })
 		}
 	}
@@ -252,7 +253,8 @@ func (m *matcher) refuseOwnVariables(r *ast.RelationshipPattern) error {
 }
 
 func (m *matcher) relationshipSymbol(r *ast.RelationshipPattern, out *Relationship) error {
-	t, want := kinds(fn.Relationship), fn.Relationship
+	t := kinds(fn.Relationship)
+	want := fn.Relationship
 	if out.Variable {
 		t, want = listOf(t), fn.List
 	}
@@ -279,6 +281,7 @@ func (m *matcher) relationshipSymbol(r *ast.RelationshipPattern, out *Relationsh
 	if !symbol.Type.can(want) || want == fn.List && !symbol.Type.element().can(fn.Relationship) {
 		return m.conflict(r.Variable, symbol, "a relationship")
 	}
-	out.Symbol, out.Bound = symbol, symbol.Slot < m.before
+	out.Symbol = symbol
+	out.Bound = symbol.Slot < m.before
 	return nil
 }

@@ -96,7 +96,8 @@ func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.No
 
 // items binds the items of a projection: first the grouping keys, then those with aggregates, which can read the keys.
 func (b *binder) items(g grouping, c *ast.Projection) error {
-	p, first := g.project, len(g.project.Out)
+	p := g.project
+	first := len(g.project.Out)
 	columns := make(map[string]bool, len(p.Out)+len(c.Items))
 	for _, out := range p.Out {
 		columns[out.Name] = true
@@ -128,14 +129,16 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 		out := b.symbol(name, t)
 		out.declaration, out.source = item.Alias, b.passedOn(item.Expr)
 		out.plain = !b.query.mayHoldEntity(item.Expr)
-		p.Items, p.Out = append(p.Items, Item{Expr: item.Expr, Out: out}), append(p.Out, out)
+		p.Items = append(p.Items, Item{Expr: item.Expr, Out: out})
+		p.Out = append(p.Out, out)
 	}
 	for i, item := range c.Items {
 		if item.Alias != nil {
 			b.query.Refs[item.Alias] = p.Out[first+i]
 		}
 	}
-	if p.Aggregating = p.Aggregating || c.GroupBy != nil; !p.Aggregating {
+	p.Aggregating = p.Aggregating || c.GroupBy != nil
+	if !p.Aggregating {
 		return nil
 	}
 	if err := g.addKeys(otherKeys); err != nil {

@@ -80,7 +80,8 @@ func (m *matcher) selector(path *ast.PathPattern, use *PathUse) error {
 // acyclic requires that a path visits no node twice. It attaches size(coll.distinct(nodes(p))) > length(p) to the path's first node.
 func (m *matcher) acyclic(path *ast.PathPattern, use *PathUse, first *Node) error {
 	for _, r := range use.Relationships {
-		if r.Acyclic = r.Variable && !r.Bound; r.Acyclic && r.Body == nil {
+		r.Acyclic = r.Variable && !r.Bound
+		if r.Acyclic && r.Body == nil {
 			r.Body = m.bodyOf(r)
 		}
 	}
@@ -103,10 +104,12 @@ const pathName = " path"
 
 // bodyOf returns a pattern for a single step along a relationship pattern, between any two nodes.
 func (b *binder) bodyOf(r *Relationship) *Pattern {
-	left, right := &Node{Symbol: b.symbol("", kinds(fn.Node))}, &Node{Symbol: b.symbol("", kinds(fn.Node))}
+	left := &Node{Symbol: b.symbol("", kinds(fn.Node))}
+	right := &Node{Symbol: b.symbol("", kinds(fn.Node))}
 	step := &Relationship{Symbol: r.Symbol, Bound: r.Bound, Left: left, Right: right, Direction: r.Direction, Types: r.Types, Min: 1, Max: 1}
 	if r.Variable {
-		step.Symbol, step.Properties = b.symbol("", kinds(fn.Relationship)), r.Properties
+		step.Symbol = b.symbol("", kinds(fn.Relationship))
+		step.Properties = r.Properties
 	}
 	path := &PathUse{Nodes: []*Symbol{left.Symbol, right.Symbol}, Relationships: []*Relationship{step}}
 	return &Pattern{Nodes: []*Node{left, right}, Relationships: path.Relationships, Paths: []*PathUse{path}}
@@ -114,7 +117,8 @@ func (b *binder) bodyOf(r *Relationship) *Pattern {
 
 // matchOptions binds the mode and the hints of a MATCH.
 func (b *binder) matchOptions(c *ast.Match, pattern *Pattern, s *scope) error {
-	pattern.Repeatable, pattern.Hints = c.Repeatable, c.Hints
+	pattern.Repeatable = c.Repeatable
+	pattern.Hints = c.Hints
 	for _, hint := range c.Hints {
 		for _, v := range hint.Variables {
 			if _, err := b.use(s, v); err != nil {

@@ -38,7 +38,8 @@ func (g *grouping) redefinitions(c *ast.Projection) (found redefinitions) {
 		var readsAliased, readsProjected bool
 		ast.Walk(item.Expr, func(n ast.Node) bool {
 			if at, hidden := hiding[g.symbolAt(n)]; hidden {
-				readsAliased, readsProjected = readsAliased || c.Items[at].Alias != nil, readsProjected || c.Items[at].Alias == nil
+				readsAliased = readsAliased || c.Items[at].Alias != nil
+				readsProjected = readsProjected || c.Items[at].Alias == nil
 			}
 			return true
 		})

@@ -27,7 +27,8 @@ func (g *grouping) findRepetitions() (found repetitions) {
 	for _, item := range items {
 		if old := g.rows.lookup(item.Out.Name); old != nil && item.Out.Name != "" && old.root() != item.Out.root() {
 			if found.redefined == nil {
-				found.redefined, found.texts = map[string]Item{}, map[string]*Symbol{}
+				found.redefined = map[string]Item{}
+				found.texts = map[string]*Symbol{}
 			}
 			found.redefined[item.Out.Name] = item
 		}
@@ -49,7 +50,10 @@ func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
 	if item == nil || !g.filtering && aggregates(g.key) && !aggregates(e) && !simple(e) { // share would refuse the latter
 		return s
 	}
-	old, meansItem, local, sameTypes := s.inner(), e == g.key, false, true
+	old := s.inner()
+	meansItem := e == g.key
+	local := false
+	sameTypes := true
 	see := func(v *ast.Variable, key string) {
 		symbol := s.lookup(v.Name)
 		local = local || symbol != nil && symbol.Slot >= g.locals
@@ -62,7 +66,8 @@ func (g *grouping) scopeFor(e ast.Expr, s *scope) *scope {
 		}
 	}
 	ast.Walk(e, func(n ast.Node) bool {
-		v, key := ast.PatternVariable(n), ""
+		v := ast.PatternVariable(n)
+		key := ""
 		switch x := n.(type) {
 		case *ast.Variable:
 			v = x
@@ -101,7 +106,8 @@ func (g *grouping) readsColumnInPart(e ast.Expr, column Item) bool {
 
 // canReplace reports whether a column can stand for the variable that it redefines, where a key is read of it, or for "" all of it.
 func (g *grouping) canReplace(column Item, key string) bool {
-	was, is := g.rows.lookup(column.Out.Name).Type, column.Out.Type
+	was := g.rows.lookup(column.Out.Name).Type
+	is := column.Out.Type
 	if was.is(fn.Entity|fn.Path) && g.readsOnlyProperties(column.Expr) && is.Kinds != fn.Map {
 		return false
 	}

@@ -106,7 +106,9 @@ func (s *scope) all() []*Symbol {
 	case len(s.symbols) == 0:
 		return slices.Clip(base)
 	case s.base != len(base) || s.joined == nil:
-		s.joined, s.base, s.joins = slices.Clone(base), len(base), 0
+		s.joined = slices.Clone(base)
+		s.base = len(base)
+		s.joins = 0
 	}
 	s.joined = append(s.joined, s.symbols[s.joins:]...)
 	s.joins = len(s.symbols)

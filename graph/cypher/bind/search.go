@@ -48,14 +48,16 @@ func (b *binder) search(c *ast.Match, s *scope) (*Search, error) {
 		types = kinds(fn.Relationship)
 	}
 	out := &Search{}
-	before, candidate := s.lookup(x.Variable.Name), b.symbol(x.Variable.Name, types)
+	before := s.lookup(x.Variable.Name)
+	candidate := b.symbol(x.Variable.Name, types)
 	inner := s.inner()
 	inner.add(candidate)
 	if before == nil {
 		s.add(candidate)
 		out.New = append(out.New, candidate)
 	} else {
-		known, sought := &ast.Variable{Span: x.Variable.Span, Name: x.Variable.Name}, &ast.Variable{Span: x.Variable.Span, Name: x.Variable.Name}
+		known := &ast.Variable{Span: x.Variable.Span, Name: x.Variable.Name}
+		sought := &ast.Variable{Span: x.Variable.Span, Name: x.Variable.Name}
 		b.query.Refs[known], b.query.Refs[sought] = before, candidate
 		out.Same = &ast.Binary{Span: x.Variable.Span, Operator: ast.OpEqual, Left: known, Right: sought}
 	}
@@ -69,7 +71,8 @@ func (b *binder) search(c *ast.Match, s *scope) (*Search, error) {
 		}
 		score := b.declare(s, x.Score, kinds(fn.Float))
 		out.New = append(out.New, score)
-		out.Call.Fields, out.Call.Out = append(out.Call.Fields, 1), append(out.Call.Out, score)
+		out.Call.Fields = append(out.Call.Fields, 1)
+		out.Call.Out = append(out.Call.Out, score)
 	}
 	return out, nil
 }

@@ -29,7 +29,8 @@ func (a *access) add(key string) {
 }
 
 func (a *access) include(more *access) {
-	a.anyKey, a.labels = a.anyKey || more.anyKey, a.labels || more.labels
+	a.anyKey = a.anyKey || more.anyKey
+	a.labels = a.labels || more.labels
 	for key := range more.keys {
 		a.add(key)
 	}
@@ -96,7 +97,8 @@ func (b *binder) reads(w *Write) *access {
 
 // readByFunction returns what a function may read of the entities in its arguments, or nil.
 func readByFunction(name string) *access {
-	switch name = strings.ToLower(name); {
+	name = strings.ToLower(name)
+	switch {
 	case name == "labels":
 		return &access{labels: true}
 	case name == "properties", name == "keys", name == "isempty", name == "point":
@@ -199,13 +201,20 @@ func (b *binder) orderWrites(items []Write) {
 	for i := range items {
 		w := &items[i]
 		if w.SeesEarlier { // a later part of MERGE
-			earlier, group, readEarlier, readInGroup, first = access{}, access{}, access{}, access{}, i
+			earlier = access{}
+			group = access{}
+			readEarlier = access{}
+			readInGroup = access{}
+			first = i
 		} else if i > 0 && !b.continues(&items[i-1], w) {
 			earlier.include(&group)
 			readEarlier.include(&readInGroup)
-			group, readInGroup, first = access{}, access{}, i
+			group = access{}
+			readInGroup = access{}
+			first = i
 		}
-		reads, writes := b.reads(w), w.writes()
+		reads := b.reads(w)
+		writes := w.writes()
 		group.include(writes)
 		readInGroup.include(reads)
 		if first > 0 && (mayRead(w) || namedKeys(w).meets(&earlier)) {

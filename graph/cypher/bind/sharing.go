@@ -34,7 +34,8 @@ func (g *grouping) structure(e ast.Expr) string {
 			if local[symbol] == 0 {
 				local[symbol] = len(local) + 1
 			}
-			id, byName = "@"+strconv.Itoa(local[symbol]), byName || symbol.declaration == nil
+			id = "@" + strconv.Itoa(local[symbol])
+			byName = byName || symbol.declaration == nil
 		}
 		if symbol.declaration == v {
 			id += "!"
@@ -51,7 +52,8 @@ func (g *grouping) structure(e ast.Expr) string {
 		byName = byName || ok && len(q.Parts) > 1
 		return !byName
 	})
-	if named = byName; named {
+	named = byName
+	if named {
 		return ast.Structure(e, identify)
 	}
 	return key
@@ -86,7 +88,8 @@ func (g *grouping) share(e ast.Expr) error {
 	s := sharing{grouping: g, aggregating: aggregates(e) && !g.filtering}
 	s.visit(e, false, false)
 	if s.err == nil && s.added != nil {
-		g.project.Aggregates, g.project.Aggregating = append(g.project.Aggregates, s.added...), true
+		g.project.Aggregates = append(g.project.Aggregates, s.added...)
+		g.project.Aggregating = true
 	}
 	return s.err
 }

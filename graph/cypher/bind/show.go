@@ -19,7 +19,8 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	b.showsGraph = b.showsGraph || listing.Graph
 	b.query.Volatile = true
 	b.showsServer = b.showsServer || !listing.Schema
-	if b.shows = true; strings.HasSuffix(c.Listing, "TRANSACTIONS") {
+	b.shows = true
+	if strings.HasSuffix(c.Listing, "TRANSACTIONS") {
 		b.listsTransactions = c
 	}
 	bound, rows := &Show{Listing: listing, Names: c.Names}, s.inner()

@@ -26,7 +26,8 @@ func (b *binder) keepSlots(p *Project) {
 		if b.shared == nil {
 			b.shared = map[int]int{}
 		}
-		b.shared[item.Out.Slot], b.aliases = b.query.Refs[v].Slot, append(b.aliases, item.Out)
+		b.shared[item.Out.Slot] = b.query.Refs[v].Slot
+		b.aliases = append(b.aliases, item.Out)
 	}
 }
 
@@ -35,7 +36,9 @@ func (b *binder) shareSlots() {
 	for _, symbol := range b.aliases {
 		own := symbol.Slot
 		for from, passed := b.shared[own]; passed; from, passed = b.shared[from] {
-			symbol.Slot, b.shared[own] = from, from // which shortens the chain for later symbols
+			// which shortens the chain for later symbols
+			symbol.Slot = from
+			b.shared[own] = from
 		}
 	}
 }

@@ -122,6 +122,7 @@ func (b *binder) checkTransactions(union *Union) error {
 				"a query with %s cannot write outside of it: put all writing clauses into such subqueries", name)
 		}
 	}
-	b.query.InTransactions, b.query.Writes = true, true
+	b.query.InTransactions = true
+	b.query.Writes = true
 	return nil
 }

@@ -81,7 +81,8 @@ func (s *slicer) union(u *Union, filters []int) {
 
 // add adds a step if its expression needs only what is known.
 func (s *slicer) add(clause Clause, e ast.Expr, out *Symbol) bool {
-	made, ok := step{clause: clause, out: out}, true
+	made := step{clause: clause, out: out}
+	ok := true
 	ast.Walk(e, func(n ast.Node) bool {
 		ok = ok && s.visit(n, e.Pos(), &made)
 		return ok
@@ -89,7 +90,8 @@ func (s *slicer) add(clause Clause, e ast.Expr, out *Symbol) bool {
 	if !ok {
 		return false
 	}
-	if s.steps = append(s.steps, made); out != nil {
+	s.steps = append(s.steps, made)
+	if out != nil {
 		s.known[out.Slot] = true
 	}
 	return true
@@ -120,7 +122,8 @@ func (s *slicer) visit(n ast.Node, whole ast.Span, into *step) bool {
 // slice returns the query for the URLs of the last step.
 func (s *slicer) slice(load *LoadCSV, filters []int) URLQuery {
 	last := s.steps[len(s.steps)-1]
-	needed, taken := map[int]bool{}, make([]bool, len(s.steps)-1)
+	needed := map[int]bool{}
+	taken := make([]bool, len(s.steps)-1)
 	need := func(slots []int) {
 		for _, slot := range slots {
 			needed[slot] = true
@@ -128,7 +131,8 @@ func (s *slicer) slice(load *LoadCSV, filters []int) URLQuery {
 	}
 	need(last.reads)
 	for i := len(taken) - 1; i >= 0; i-- {
-		if taken[i] = s.steps[i].out != nil && needed[s.steps[i].out.Slot]; taken[i] {
+		taken[i] = s.steps[i].out != nil && needed[s.steps[i].out.Slot]
+		if taken[i] {
 			need(s.steps[i].reads)
 		}
 	}
@@ -136,10 +140,14 @@ func (s *slicer) slice(load *LoadCSV, filters []int) URLQuery {
 		taken[i] = !slices.ContainsFunc(s.steps[i].reads, func(slot int) bool { return !needed[slot] })
 	}
 	out := []*Symbol{{Name: "url", Slot: s.query.Width, Type: AnyType}}
-	part, parameters, readsFiles := &Part{Columns: []string{"url"}, Out: out}, slices.Clone(last.parameters), false
+	part := &Part{Columns: []string{"url"}, Out: out}
+	parameters := slices.Clone(last.parameters)
+	readsFiles := false
 	for i, one := range s.steps[:len(taken)] {
 		if _, loads := one.clause.(*LoadCSV); taken[i] {
-			part.Clauses, parameters, readsFiles = append(part.Clauses, one.clause), append(parameters, one.parameters...), readsFiles || loads
+			part.Clauses = append(part.Clauses, one.clause)
+			parameters = append(parameters, one.parameters...)
+			readsFiles = readsFiles || loads
 		}
 	}
 	part.Clauses = append(part.Clauses, &Project{Items: []Item{{Expr: load.URL, Out: out[0]}}, Distinct: true, Out: out, Returns: true})

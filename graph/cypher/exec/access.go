@@ -12,7 +12,8 @@ import (
 
 // property compiles target.key.
 func (c *compiler) property(x *ast.Property) eval {
-	target, of := c.expr(x.Target), c.propertyOf(x)
+	target := c.expr(x.Target)
+	of := c.propertyOf(x)
 	slot, plain := c.plainSlot(x.Target)
 	if !plain {
 		return func(r *run) (value.Value, error) {
@@ -23,7 +24,8 @@ func (c *compiler) property(x *ast.Property) eval {
 			return of(r, v)
 		}
 	}
-	key, place := c.key(x.Key.Text), -1
+	key := c.key(x.Key.Text)
+	place := -1
 	if c.readsRecurring {
 		place = c.cachePlace()
 	}
@@ -55,7 +57,9 @@ func (c *compiler) plainSlot(e ast.Expr) (int, bool) {
 
 // propertyOf reads a property of any kind of value.
 func (c *compiler) propertyOf(x *ast.Property) func(r *run, v value.Value) (value.Value, error) {
-	key, name, deletes := c.key(x.Key.Text), x.Key.Text, c.program.deletes
+	key := c.key(x.Key.Text)
+	name := x.Key.Text
+	deletes := c.program.deletes
 	return func(r *run, v value.Value) (value.Value, error) {
 		switch v.Kind() {
 		case value.KindNull:
@@ -99,7 +103,8 @@ func hasRelationship(g *graph.Graph, v value.Value) bool {
 
 // index compiles target[index]: an element of a list, an entry of a map, or a property of a node or relationship.
 func (c *compiler) index(x *ast.Index) eval {
-	target, at := c.expr(x.Target), c.expr(x.Index)
+	target := c.expr(x.Target)
+	at := c.expr(x.Index)
 	var overlay *bind.Symbol
 	if c.query.Overlaid[x] {
 		overlay = c.query.Repeated[x]
@@ -175,7 +180,8 @@ func entry(r *run, x *ast.Index, v, i value.Value) (value.Value, error) {
 // slice compiles target[from..to]. Bounds outside the list are moved to its ends.
 func (c *compiler) slice(x *ast.Slice) eval {
 	target := c.expr(x.Target)
-	from, to := c.optionalExpr(x.From), c.optionalExpr(x.To)
+	from := c.optionalExpr(x.From)
+	to := c.optionalExpr(x.To)
 	return func(r *run) (value.Value, error) {
 		v, err := target(r)
 		if err != nil || v.IsNull() {
@@ -223,7 +229,9 @@ func sliceEnd(r *run, e eval, at ast.Node, absent, length int) (int, bool, error
 
 // hasLabels compiles target:Label. On a relationship it tests the type.
 func (c *compiler) hasLabels(x *ast.LabelTest) eval {
-	target, labels, types := c.expr(x.Target), c.labelTest(x.Labels), c.typeTest(x.Labels)
+	target := c.expr(x.Target)
+	labels := c.labelTest(x.Labels)
+	types := c.typeTest(x.Labels)
 	dynamic := c.dynamics(ast.DynamicLabels(x.Labels))
 	return func(r *run) (value.Value, error) {
 		v, err := target(r)
@@ -274,9 +282,11 @@ func (c *compiler) mapProjection(x *ast.MapProjection) eval {
 		subject = slot
 	}
 	if len(items) == 0 || !items[0].all {
-		keys, entries := make([]string, len(items)), make([]eval, len(items))
+		keys := make([]string, len(items))
+		entries := make([]eval, len(items))
 		for i, one := range items {
-			keys[i], entries[i] = one.key, one.e
+			keys[i] = one.key
+			entries[i] = one.e
 		}
 		entriesOf := mapWith(keys, entries)
 		return func(r *run) (value.Value, error) {

@@ -248,6 +248,8 @@ func (o *aggregate) finish(r *run) error {
 	o.lastOwner = value.Null
 	o.groups.release(r)
 	r.release(o.held)
-	o.groups, o.states, o.held = rowSet{width: len(o.shared.keySlots)}, nil, 0
+	o.groups = rowSet{width: len(o.shared.keySlots)}
+	o.states = nil
+	o.held = 0
 	return o.next.finish(r)
 }

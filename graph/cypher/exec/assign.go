@@ -49,7 +49,8 @@ func (r *run) assign(w *write, target value.Value, key string, v value.Value) er
 	if slices.Contains(a.unique, key) {
 		return w.set(r, target, key, v)
 	}
-	a.writes, a.items = append(a.writes, graph.PropertyWrite{Key: key, Value: v}), append(a.items, w)
+	a.writes = append(a.writes, graph.PropertyWrite{Key: key, Value: v})
+	a.items = append(a.items, w)
 	return nil
 }
 
@@ -63,7 +64,8 @@ func (r *run) writeAssigned() error {
 		for j := 0; !done && err == nil && j < len(a.writes); j++ {
 			err = a.items[j].set(r, a.target, a.writes[j].Key, a.writes[j].Value)
 		}
-		if clear(a.writes); err != nil {
+		clear(a.writes)
+		if err != nil {
 			return err
 		}
 	}

@@ -10,7 +10,8 @@ import (
 // auditLimits gives a run without limits those of the tests' plan.
 func (in *Inputs) auditLimits() {
 	if dataflow.Audit != nil && in.MaxRows == 0 && in.MaxMemoryBytes == 0 {
-		in.MaxRows, in.MaxMemoryBytes = dataflow.Audit.MaxRows, dataflow.Audit.MaxMemoryBytes
+		in.MaxRows = dataflow.Audit.MaxRows
+		in.MaxMemoryBytes = dataflow.Audit.MaxMemoryBytes
 	}
 }
 

@@ -65,7 +65,8 @@ func (b *barrier) open(r *run) error {
 
 // waiting compiles how a writing clause holds rows back.
 func (c *compiler) waiting(op plan.Op, scope []*bind.Symbol, last bool) waiting {
-	w, liveness := waiting{last: last, linear: c.linear, unfrozenRows: c.unfrozenRows()}, c.liveness
+	w := waiting{last: last, linear: c.linear, unfrozenRows: c.unfrozenRows()}
+	liveness := c.liveness
 	if !last {
 		w.slots = sync.OnceValue(func() []int { return liveness().After(op, scope) })
 	}

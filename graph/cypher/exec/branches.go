@@ -127,7 +127,8 @@ func (c *compiler) branches(planned []*plan.Branch, all *int) (list []*branch) {
 		b := &branch{expansion: c.expansion(&p.Expand), edge: c.tests(p.Edge), node: c.tests(p.Node), counted: -1, place: -1, nodePlace: -1, tablesPlace: c.cachePlace(), number: *all}
 		b.recheck = c.strictFilters(p.Recheck)
 		*all++
-		if b.children = c.branches(p.Branches, all); p.Counted != "" {
+		b.children = c.branches(p.Branches, all)
+		if p.Counted != "" {
 			b.counted = c.key(p.Counted)
 		}
 		if !p.OnlyLabels() {
@@ -202,7 +203,8 @@ func (o *countBranches) remembered(r *run, b *branch, place int, count func(*cou
 	if place < 0 {
 		return count(o, r, b)
 	}
-	c, from := r.caching().cacheFor(place), r.row[b.from].NodeID()
+	c := r.caching().cacheFor(place)
+	from := r.row[b.from].NodeID()
 	if m, found := c.counts.get(from); found {
 		return m, r.step()
 	}
@@ -215,7 +217,8 @@ func (o *countBranches) remembered(r *run, b *branch, place int, count func(*cou
 }
 
 func (o *countBranches) keep(r *run, c *cache, id graph.NodeID, m matches, edgesBefore int) {
-	if c.uses++; !c.off && (c.uses > rememberedAfter || o.edges-edgesBefore >= rememberedEdges) {
+	c.uses++
+	if !c.off && (c.uses > rememberedAfter || o.edges-edgesBefore >= rememberedEdges) {
 		r.caching().remember(c, id, m)
 	}
 }
@@ -231,7 +234,8 @@ func (o *countBranches) state(r *run, b *branch) *branchState {
 func (s *branchState) resolve(r *run, b *branch) {
 	g := r.graph()
 	*s = branchState{version: g}
-	if s.types, s.any = b.choice.types(r, nil); b.hop != nil && !g.Tracked() && b.countsEveryEnd(r) {
+	s.types, s.any = b.choice.types(r, nil)
+	if b.hop != nil && !g.Tracked() && b.countsEveryEnd(r) {
 		var h graph.Hop
 		if h, s.any = b.hop.resolve(r); s.any {
 			s.reach = new(g.Paths().Reach(h))
@@ -254,8 +258,10 @@ func (b *branch) countsEveryEnd(r *run) bool {
 
 // count adds up the matches beyond each relationship of the near node.
 func (o *countBranches) count(r *run, b *branch) (sum matches, err error) {
-	s, from := o.state(r, b), r.row[b.from].NodeID()
-	if r.hit(); !s.any {
+	s := o.state(r, b)
+	from := r.row[b.from].NodeID()
+	r.hit()
+	if !s.any {
 		return sum, nil
 	}
 	first := o.exists && !b.excludes() && b.pair == nil
@@ -264,7 +270,8 @@ func (o *countBranches) count(r *run, b *branch) (sum matches, err error) {
 		if s.flatBytes > 0 {
 			b.tables(r, int(n))
 		}
-		if o.edges += int(n); err == nil {
+		o.edges += int(n)
+		if err == nil {
 			err = r.step()
 		}
 		return matches{n, n}, err

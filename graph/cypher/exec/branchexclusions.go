@@ -43,7 +43,8 @@ func (o *countBranches) withoutExcluded(r *run, b *branch, m matches) (_ matches
 
 // otherEnd returns where the relationship leads from a node, and false if it surely does not in a direction.
 func (t *takenRelationship) otherEnd(r *run, from graph.NodeID, d graph.Direction) (graph.NodeID, bool) {
-	left, right := r.row[t.left].NodeID(), r.row[t.right].NodeID()
+	left := r.row[t.left].NodeID()
+	right := r.row[t.right].NodeID()
 	if left == from && (!t.directed || d != graph.Incoming) {
 		return right, true
 	}
@@ -80,7 +81,8 @@ func (o *countBranches) over(r *run, b *branch, id graph.RelationshipID, x graph
 
 // farEnd returns the node to which a relationship takes a branch, and false if its type, direction or nodes do not fit.
 func (o *countBranches) farEnd(r *run, b *branch, x graph.Relationship) (graph.NodeID, bool) {
-	from, types := r.row[b.from].NodeID(), o.state(r, b).types
+	from := r.row[b.from].NodeID()
+	types := o.state(r, b).types
 	switch {
 	case types != nil && !slices.Contains(types, x.Type), !b.choice.allows(r, x.Type):
 		return 0, false
@@ -114,11 +116,13 @@ func (r *run) eachBetween(from, to graph.NodeID, d graph.Direction, types []grap
 	skipped := 0
 	e := g.Expand(from, d, types)
 	for e.Next() {
-		if skipped++; e.Other() != to && skipped < maxSkipped {
+		skipped++
+		if e.Other() != to && skipped < maxSkipped {
 			continue
 		}
 		err := r.visitRun(skipped)
-		if skipped = 0; err == nil && e.Other() == to {
+		skipped = 0
+		if err == nil && e.Other() == to {
 			err = visit(e.Relationship(), relationshipOf(&e, from))
 		}
 		if err != nil {

@@ -92,7 +92,8 @@ func (o *countBranches) tryFirst(r *run, b *branch) (m matches, settled bool, er
 // countShared returns the combinations in which both branches of a pair begin with the same relationship.
 func (o *countBranches) countShared(r *run, b *branch) (sum matches, err error) {
 	other, types := b.pair.with, o.state(r, b).types
-	from, otherFrom := r.row[b.from].NodeID(), r.row[other.from].NodeID()
+	from := r.row[b.from].NodeID()
+	otherFrom := r.row[other.from].NodeID()
 	add := func(id graph.RelationshipID, x graph.Relationship) error {
 		own, err := o.over(r, b, id, x)
 		if err != nil || own.rows == 0 {
@@ -149,7 +150,8 @@ func (o *countBranches) countWithDifferentEnds(r *run, b *branch) (sum matches, 
 	for all.rows > 0 && e.Next() {
 		n, err := o.weigh(r, b, &e, &t.run)
 		for i := 0; i < n && err == nil; i++ {
-			node, m := graph.NodeID(t.run.others[i]), t.run.matches[i]
+			node := graph.NodeID(t.run.others[i])
+			m := t.run.matches[i]
 			ruledOut := t.ends.at(node).matches
 			if b.pair.unlinked != nil && m.rows > 0 {
 				ruledOut, err = o.atOrLinkedTo(r, b, &t.ends, node)
@@ -173,7 +175,8 @@ func (o *countBranches) atOrLinkedTo(r *run, b *branch, ends *endTable, node gra
 		for i := 0; i < len(ends.places) && err == nil; i++ {
 			if end := &ends.places[i]; end.rows > 0 {
 				var fit bool
-				if fit, err = o.endsFit(r, b, node, end.node); !fit {
+				fit, err = o.endsFit(r, b, node, end.node)
+				if !fit {
 					sum = sum.plus(end.matches)
 				}
 			}

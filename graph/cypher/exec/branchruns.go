@@ -30,7 +30,8 @@ type branchTables struct {
 // tables notes that a branch has met more relationships, and returns its tables; nil while they would not pay, or have no memory.
 func (b *branch) tables(r *run, edges int) *branchTables {
 	c := r.caching().cacheAt(b.tablesPlace)
-	if c.uses += edges; c.branch == nil && c.uses >= runsAfter && r.caching().enlarge(c, int64(unsafe.Sizeof(branchTables{}))) {
+	c.uses += edges
+	if c.branch == nil && c.uses >= runsAfter && r.caching().enlarge(c, int64(unsafe.Sizeof(branchTables{}))) {
 		c.branch = new(branchTables)
 	}
 	return c.branch

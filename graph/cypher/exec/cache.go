@@ -50,7 +50,8 @@ func (r runCaches) cacheAt(place int) *cache {
 
 // cacheFor returns a cache for the version that is being read. It is emptied if it was for another.
 func (r runCaches) cacheFor(place int) *cache {
-	c, g := r.cacheAt(place), r.graph()
+	c := r.cacheAt(place)
+	g := r.graph()
 	if c.version != g {
 		r.empty(c)
 		c.version, c.off = g, r.draft != nil && g == r.draft.Peek() // that one changes in place
@@ -71,10 +72,12 @@ func (r runCaches) hasRoomFor(c *cache, bytes int64) bool {
 
 // enlarge charges more memory for a cache, or returns false and turns it off.
 func (r runCaches) enlarge(c *cache, bytes int64) bool {
-	if c.off = !r.hasRoomFor(c, bytes); c.off {
+	c.off = !r.hasRoomFor(c, bytes)
+	if c.off {
 		return false
 	}
-	c.bytes, r.inRow = c.bytes+bytes, r.inRow+bytes
+	c.bytes += bytes
+	r.inRow += bytes
 	if bytes >= largePiece && r.checkpoint() != nil { // the Pacer learns of it first; the next step reports its error
 		c.off = true
 	}
@@ -90,7 +93,10 @@ func (r *run) dropCaches() (freed bool) {
 		if c.bytes > 0 {
 			version, list := c.version, c.list
 			r.caching().empty(c)
-			c.version, c.list, c.off, freed = version, list, true, true
+			c.version = version
+			c.list = list
+			c.off = true
+			freed = true
 		}
 	}
 	for i := range r.caches {
@@ -116,7 +122,8 @@ func newHashIndex(hashes []uint64) hashIndex {
 	x := hashIndex{hashes, make([]int32, 1<<bits.Len(uint(len(hashes)))), make([]int32, len(hashes))}
 	for i := len(hashes) - 1; i >= 0; i-- {
 		head := &x.heads[hashes[i]&uint64(len(x.heads)-1)]
-		x.next[i], *head = *head, int32(i+1)
+		x.next[i] = *head
+		*head = int32(i + 1)
 	}
 	return x
 }
@@ -193,13 +200,16 @@ func (t *countTable) get(id graph.NodeID) (matches, bool) {
 
 // remember adds the matches of a node to a cache, if there is memory for them.
 func (r runCaches) remember(c *cache, id graph.NodeID, m matches) {
-	t, page := &c.counts, uint64(id)/countPage
+	t := &c.counts
+	page := uint64(id) / countPage
 	if t.pages == nil && t.used == len(t.keys)/2 && !r.growCounts(c) {
 		return
 	}
 	if t.pages == nil {
 		at := t.place(id)
-		t.keys[at], t.values[at], t.used = id+1, m, t.used+1
+		t.keys[at] = id + 1
+		t.values[at] = m
+		t.used++
 		return
 	}
 	if page >= uint64(len(t.pages)) { // the draft has created it
@@ -225,15 +235,19 @@ func (r runCaches) growCounts(c *cache) bool {
 		c.counts.pages = make([]*[countPage]matches, pages)
 		return true
 	}
-	t, bits := &c.counts, max(old.bits+1, hashedCountBits)
+	t := &c.counts
+	bits := max(old.bits+1, hashedCountBits)
 	if !r.enlarge(c, int64(1<<bits-len(old.keys))*(8+countBytes)) {
 		return false
 	}
-	t.keys, t.values, t.bits = make([]graph.NodeID, 1<<bits), make([]matches, 1<<bits), bits
+	t.keys = make([]graph.NodeID, 1<<bits)
+	t.values = make([]matches, 1<<bits)
+	t.bits = bits
 	for i, key := range old.keys {
 		if key != 0 {
 			at := t.place(key - 1)
-			t.keys[at], t.values[at] = key, old.values[i]
+			t.keys[at] = key
+			t.values[at] = old.values[i]
 		}
 	}
 	return true

@@ -36,7 +36,8 @@ const maxExact = 1 << 53
 
 // columnFilters takes the conditions of the gates that follow a scan.
 func columnFilters(planned []plan.ColumnFilter, operands []eval, scan operator) []columnFilter {
-	filters, op := make([]columnFilter, len(planned)), scan.(interface{ following() operator }).following()
+	filters := make([]columnFilter, len(planned))
+	op := scan.(interface{ following() operator }).following()
 	for i, f := range planned {
 		g := op.(*gate)
 		filters[i] = columnFilter{verdicts: newMemo(f.Dependence, g.verdict), operand: operands[i], operator: f.Operator}
@@ -60,7 +61,8 @@ func (f *columnFilter) keep(s *columnScan, rows []uint16) ([]uint16, error) {
 	if kept, err := f.compare(s, rows); kept != nil || err != nil {
 		return kept, err
 	}
-	verdicts, n := s.all.results[:len(rows)], int32(0)
+	verdicts := s.all.results[:len(rows)]
+	n := int32(0)
 	if err := f.verdicts.results(s, rows, verdicts); err != nil {
 		return nil, err
 	}

@@ -43,7 +43,8 @@ func (m *memo) results(s *columnScan, rows []uint16, results []int32) error {
 	codes, err := m.codes(s)
 	for i := 0; i < len(rows) && err == nil; i++ {
 		if codes != nil {
-			if i += recall(m.table, codes, rows[i:], results[i:]); i == len(rows) {
+			i += recall(m.table, codes, rows[i:], results[i:])
+			if i == len(rows) {
 				return s.run.step()
 			}
 		}
@@ -84,10 +85,12 @@ func (m *memo) codes(s *columnScan) ([]uint16, error) {
 		if cells == nil || cells.Codes == nil {
 			return nil, err
 		}
-		in.codes, in.bits = cells.Codes, max(in.bits, bits.Len16(cells.MaxCode))
+		in.codes = cells.Codes
+		in.bits = max(in.bits, bits.Len16(cells.MaxCode))
 		width += in.bits
 	}
-	if m.off = width > maxMemoBits || !m.resize(s, 1<<width); m.off {
+	m.off = width > maxMemoBits || !m.resize(s, 1<<width)
+	if m.off {
 		return nil, nil
 	}
 	return m.combine(), nil
@@ -99,7 +102,8 @@ func (m *memo) resize(s *columnScan, size int) bool {
 		if !s.run.tryHold(more) {
 			return false
 		}
-		m.table, s.held = make([]int32, size), s.held+more
+		m.table = make([]int32, size)
+		s.held += more
 	}
 	return true
 }

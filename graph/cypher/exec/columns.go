@@ -59,7 +59,8 @@ type lazyColumn struct {
 }
 
 func (c *compiler) readColumns(o *plan.ReadColumns) stage {
-	label, operands := c.label(o.Scan.Label), make([]eval, len(o.Filters))
+	label := c.label(o.Scan.Label)
+	operands := make([]eval, len(o.Filters))
 	for i, f := range o.Filters {
 		operands[i] = c.optionalExpr(f.Operand)
 	}
@@ -188,7 +189,8 @@ func (s *columnScan) cells(c *lazyColumn, form graph.ColumnForm) (*graph.Cells, 
 func (s *selection) without(missing []bool, rows []uint16, results []int32) ([]uint16, []int32) {
 	n := 0
 	for i, row := range rows {
-		s.rows[n], s.results[n] = row, results[i]
+		s.rows[n] = row
+		s.results[n] = results[i]
 		if !missing[row] {
 			n++
 		}

@@ -33,7 +33,8 @@ func (r *run) Commit(write func(c *fn.Context) error) (changes value.Value, fail
 		return value.Null, "", err
 	}
 	r.stats.Add(last.stats)
-	r.seed, r.committed = last.seed, g
+	r.seed = last.seed
+	r.committed = g
 	return last.stats.changes(), "", nil
 }
 

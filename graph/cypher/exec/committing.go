@@ -14,7 +14,8 @@ type committingCall struct {
 }
 
 func (c *compiler) committingCall(o *plan.Call) stage {
-	args, live := c.arguments(&o.Clause.Arguments), c.liveness().After(o, o.Clause.Live)
+	args := c.arguments(&o.Clause.Arguments)
+	live := c.liveness().After(o, o.Clause.Live)
 	return func(next operator, p *pipe) operator {
 		made := &committingCall{next: next, pipe: p, kept: buffer{slots: live}}
 		made.call = &procedureCall{through: through{tailFunc(made.kept.add)}, arguments: args, clause: o.Clause}

@@ -35,13 +35,16 @@ func each(r *run, list eval, slot int, visit func(r *run) (more bool, err error)
 // gather accounts for an item of a list that an expression is building.
 func (r *run) gather(v value.Value) error {
 	bytes := weight(v)
-	r.built, r.made = r.built+bytes, r.made+bytes
+	r.built += bytes
+	r.made += bytes
 	return r.checkMemory(0)
 }
 
 func (c *compiler) comprehension(x *ast.ListComprehension) eval {
-	list, slot := c.expr(x.List), c.slot(x.Variable)
-	where, projection := c.optionalExpr(x.Where), c.optionalExpr(x.Projection)
+	list := c.expr(x.List)
+	slot := c.slot(x.Variable)
+	where := c.optionalExpr(x.Where)
+	projection := c.optionalExpr(x.Projection)
 	return func(r *run) (value.Value, error) {
 		var out []value.Value
 		before := r.built
@@ -71,7 +74,9 @@ func (c *compiler) comprehension(x *ast.ListComprehension) eval {
 }
 
 func (c *compiler) quantifier(x *ast.Quantifier) eval {
-	list, slot, where := c.expr(x.List), c.slot(x.Variable), c.optionalExpr(x.Where)
+	list := c.expr(x.List)
+	slot := c.slot(x.Variable)
+	where := c.optionalExpr(x.Where)
 	return func(r *run) (value.Value, error) {
 		var yes, no, unknown int
 		before := r.built
@@ -147,8 +152,12 @@ func quantified(kind ast.QuantifierKind, yes, no, unknown int) value.Ternary {
 
 // allReduce is false as soon as the predicate is false after a step, else null if it was null after one.
 func (c *compiler) allReduce(x *ast.Reduce) eval {
-	initial, list, step, predicate := c.expr(x.Initial), c.expr(x.List), c.expr(x.Step), c.expr(x.Predicate)
-	accumulator, slot := c.slot(x.Accumulator), c.slot(x.Variable)
+	initial := c.expr(x.Initial)
+	list := c.expr(x.List)
+	step := c.expr(x.Step)
+	predicate := c.expr(x.Predicate)
+	accumulator := c.slot(x.Accumulator)
+	slot := c.slot(x.Variable)
 	return func(r *run) (value.Value, error) {
 		defer func(before int64) { r.built = before }(r.built)
 		v, err := initial(r)
@@ -156,7 +165,8 @@ func (c *compiler) allReduce(x *ast.Reduce) eval {
 			return value.Null, err
 		}
 		r.row[accumulator] = v
-		result, before := value.True, int64(-1)
+		result := value.True
+		before := int64(-1)
 		known, err := each(r, list, slot, func(r *run) (bool, error) {
 			if before < 0 {
 				before = r.built // with the list
@@ -184,8 +194,11 @@ func (c *compiler) reduce(x *ast.Reduce) eval {
 	if x.Predicate != nil {
 		return c.allReduce(x)
 	}
-	initial, list, step := c.expr(x.Initial), c.expr(x.List), c.expr(x.Step)
-	accumulator, slot := c.slot(x.Accumulator), c.slot(x.Variable)
+	initial := c.expr(x.Initial)
+	list := c.expr(x.List)
+	step := c.expr(x.Step)
+	accumulator := c.slot(x.Accumulator)
+	slot := c.slot(x.Variable)
 	return func(r *run) (value.Value, error) {
 		v, err := initial(r)
 		if err != nil {

@@ -47,9 +47,11 @@ func callCondition(at ast.Node, e *fn.Error, err error) *apierror.Condition {
 	var kind, name string
 	switch x := at.(type) {
 	case *ast.FunctionCall:
-		kind, name = "function", x.FullName()
+		kind = "function"
+		name = x.FullName()
 	case *ast.Call:
-		kind, name = "procedure", x.FullName()
+		kind = "procedure"
+		name = x.FullName()
 	}
 	_, unparsed := errors.AsType[*fulltext.QueryError](err)
 	switch {

@@ -268,7 +268,8 @@ type create struct {
 }
 
 func (c *compiler) create(o *plan.Create) stage {
-	m, w := c.maker(o.Clause, false), c.waiting(o, o.Clause.Live, o.Last)
+	m := c.maker(o.Clause, false)
+	w := c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator {
 		return &create{barrier: newBarrier(next, p, w), maker: m}
 	}

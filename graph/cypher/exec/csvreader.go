@@ -74,7 +74,9 @@ func (r *csvReader) Next() ([]value.Value, error) {
 	if cap(r.field) > bufferBytes { // it was charged to the record that needed it
 		r.field = nil
 	}
-	r.began, r.size, r.record = r.line, 0, r.record[:0]
+	r.began = r.line
+	r.size = 0
+	r.record = r.record[:0]
 	for more := true; more; {
 		if len(r.record) == MaxFields {
 			return nil, &csvError{r.began, fmt.Sprintf("the row has more than %d fields", MaxFields)}
@@ -178,7 +180,8 @@ func (r *csvReader) readQuoted() (more bool, err error) {
 }
 
 func (r *csvReader) afterQuote() (more bool, err error) {
-	length, line := len(r.field), r.line
+	length := len(r.field)
+	line := r.line
 	if more, err = r.readPlain(); err == nil && len(r.field) > length {
 		err = &csvError{line, `text follows a closing quote. Write a quote inside quotes as "", and check FIELDTERMINATOR`}
 	}
@@ -202,7 +205,8 @@ func (r *csvReader) addUntil(a, b byte) error {
 }
 
 func (r *csvReader) add(text ...byte) error {
-	if r.size += len(text); r.size > maxCSVRecordBytes {
+	r.size += len(text)
+	if r.size > maxCSVRecordBytes {
 		return &csvError{r.began, fmt.Sprintf("the row has more than %d MiB: a closing quote may be missing", maxCSVRecordBytes>>20)}
 	}
 	if needed := len(r.field) + len(text); needed > cap(r.field) {

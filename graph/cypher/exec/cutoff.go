@@ -83,7 +83,8 @@ func (o *cutoff) add(r *run, key value.Value, needed int64) bool {
 	if full && !o.isWorse(o.best[0], key) || r.checkMemory(4*(o.held+bytes)) != nil || !r.tryHold(bytes) {
 		return false
 	}
-	if o.held += bytes; full {
+	o.held += bytes
+	if full {
 		o.held -= weight(o.best[0])
 		r.release(weight(o.best[0]))
 		o.replaceWorst(key)

@@ -39,7 +39,8 @@ func (g *gathered[T]) add(r *run, id T) error {
 }
 
 func (c *compiler) delete(o *plan.Delete) stage {
-	targets, w := c.exprs(o.Clause.Targets), c.waiting(o, o.Clause.Live, o.Last)
+	targets := c.exprs(o.Clause.Targets)
+	w := c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator {
 		return &remove{
 			barrier: newBarrier(next, p, w), targets: targets, detach: o.Clause.Detach, at: o.Clause.At,
@@ -103,7 +104,8 @@ func (o *remove) finish(r *run) error {
 		return err
 	}
 	r.release(gatheredBytes * int64(len(o.nodes.list)+len(o.rels.list)))
-	o.nodes, o.rels = gathered[graph.NodeID]{}, gathered[graph.RelationshipID]{}
+	o.nodes = gathered[graph.NodeID]{}
+	o.rels = gathered[graph.RelationshipID]{}
 	return o.open(r)
 }
 
@@ -126,7 +128,8 @@ func (o *remove) drop(r *run, g *graph.Graph) error {
 		if err != nil {
 			return convertError(o.at, err)
 		}
-		if r.stats.NodesDeleted++; !gone {
+		r.stats.NodesDeleted++
+		if !gone {
 			r.pending = value.Append(r.pending, pendingDelete{id, o.at})
 		}
 	}

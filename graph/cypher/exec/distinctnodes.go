@@ -40,13 +40,15 @@ func (m *nodeMarks) add(r *run, id graph.NodeID, more int64) (number int, fresh 
 		if err := m.charge(r, bytes); err != nil {
 			return 0, false, err
 		}
-		m.places, m.nodes = make([]int32, size), append(make([]graph.NodeID, 0, size/2), m.nodes...)
+		m.places = make([]int32, size)
+		m.nodes = append(make([]graph.NodeID, 0, size/2), m.nodes...)
 		for i, node := range m.nodes {
 			*m.place(node) = int32(i + 1)
 		}
 	}
 	at := m.place(id)
-	if fresh = *at == 0; fresh {
+	fresh = *at == 0
+	if fresh {
 		m.nodes = append(m.nodes, id)
 		*at = int32(len(m.nodes))
 	}

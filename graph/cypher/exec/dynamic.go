@@ -55,7 +55,9 @@ func (r *run) distinctNames(names value.Value) (value.Value, error) {
 		return names, nil
 	}
 	const nameBytes = 96 // in the set and the list
-	before, seen, distinct := r.built, map[string]struct{}{}, []value.Value(nil)
+	before := r.built
+	seen := map[string]struct{}{}
+	distinct := []value.Value(nil)
 	defer func() { r.built = before }()
 	for _, name := range names.List() {
 		if err := r.steps(len(name.Str()) / bytesPerStep); err != nil {
@@ -67,7 +69,8 @@ func (r *run) distinctNames(names value.Value) (value.Value, error) {
 		if err := r.Charge(nameBytes); err != nil {
 			return names, err
 		}
-		seen[name.Str()], distinct = struct{}{}, append(distinct, name)
+		seen[name.Str()] = struct{}{}
+		distinct = append(distinct, name)
 	}
 	if len(distinct) == 1 { // as a type, several equal names stay an error
 		distinct = append(distinct, distinct[0])
@@ -153,7 +156,8 @@ func (o *dynamicScan) candidates(r *run) (graph.NodeCursor, error) {
 	}
 	var rarest graph.Label
 	var best dynamicSeek
-	fewest, counts := uint64(0), r.graph().Untracked()
+	fewest := uint64(0)
+	counts := r.graph().Untracked()
 	for i, name := range names {
 		label, ok := r.graph().Label(name.Str())
 		if !ok {

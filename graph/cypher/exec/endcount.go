@@ -19,14 +19,16 @@ type countEnds struct {
 }
 
 func (c *compiler) countEnds(o *plan.CountEnds) stage {
-	hops, u := c.hops(o.Hops), uniqueOf(o.First.Unique)
+	hops := c.hops(o.Hops)
+	u := uniqueOf(o.First.Unique)
 	return func(next operator, p *pipe) operator {
 		return &countEnds{through: through{next}, into: p.aggregate, from: o.First.From.Symbol.Slot, hops: hops, unique: &u}
 	}
 }
 
 func (o *countEnds) push(r *run) error {
-	g, from := r.graph(), r.row[o.from]
+	g := r.graph()
+	from := r.row[o.from]
 	if g.Tracked() || r.suppressed != nil || from.Kind() != value.KindNode {
 		return o.next.push(r)
 	}

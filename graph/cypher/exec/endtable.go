@@ -51,7 +51,8 @@ func (t *endTable) at(node graph.NodeID) *branchEnd {
 }
 
 func (t *endTable) add(node graph.NodeID, m matches) {
-	end, bit := t.at(node), scatter(node, endFilterWidth)
+	end := t.at(node)
+	bit := scatter(node, endFilterWidth)
 	end.node = node
 	end.matches = end.plus(m)
 	t.filter[bit/64] |= 1 << (bit % 64)

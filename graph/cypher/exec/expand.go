@@ -97,7 +97,8 @@ type expand struct {
 }
 
 func (c *compiler) expand(e *plan.Expand) stage {
-	x, filters := c.expansion(e), c.plan.Rules&plan.RuleHashLookups != 0 && !c.query.Writes
+	x := c.expansion(e)
+	filters := c.plan.Rules&plan.RuleHashLookups != 0 && !c.query.Writes
 	if filters && !e.Into && c.program.profile == nil { // PROFILE counts the rows of each operator
 		if closing := c.closingOf(e, c.following); closing != nil {
 			return func(next operator, _ *pipe) operator {
@@ -163,7 +164,8 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 	if to.Kind() != value.KindNode {
 		return nil
 	}
-	other, direction := to.NodeID(), o.direction
+	other := to.NodeID()
+	direction := o.direction
 	if apart, err := o.apart(r, from, other, types); apart || err != nil {
 		return err
 	}
@@ -172,16 +174,19 @@ func (o *expand) between(r *run, from graph.NodeID, types []graph.Type) error {
 		from, other, direction = other, from, back
 	}
 	r.hit()
-	e, skipped := g.Expand(from, direction, types), 0
+	e := g.Expand(from, direction, types)
+	skipped := 0
 	for e.Next() {
-		if r.hit(); e.Other() != other && skipped < maxSkipped {
+		r.hit()
+		if e.Other() != other && skipped < maxSkipped {
 			skipped++
 			continue
 		}
 		if err := r.steps(skipped / edgesPerSearch); err != nil {
 			return err
 		}
-		if skipped = 0; e.Other() != other || !o.choice.allows(r, e.Type()) || o.unique.used(r, e.Relationship()) {
+		skipped = 0
+		if e.Other() != other || !o.choice.allows(r, e.Type()) || o.unique.used(r, e.Relationship()) {
 			continue
 		}
 		r.row[o.rel] = value.Relationship(e.Relationship())
@@ -271,7 +276,8 @@ func isNode(v value.Value, id graph.NodeID) bool {
 }
 
 func (c *compiler) buildPath(p *bind.PathUse) stage {
-	nodes, out := slots(p.Nodes), p.Symbol.Slot
+	nodes := slots(p.Nodes)
+	out := p.Symbol.Slot
 	rels := make([]int, len(p.Relationships))
 	for i, r := range p.Relationships {
 		rels[i] = r.Symbol.Slot

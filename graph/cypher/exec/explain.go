@@ -18,7 +18,8 @@ const planCopies = 4
 func planSpending(ctx context.Context, in *Inputs) plan.Spend {
 	var held int64
 	return func(bytes int) error {
-		if held += planCopies * int64(bytes); in.MaxMemoryBytes > 0 && uint64(held) > in.MaxMemoryBytes {
+		held += planCopies * int64(bytes)
+		if in.MaxMemoryBytes > 0 && uint64(held) > in.MaxMemoryBytes {
 			return &LimitError{Limit: "memory", Value: in.MaxMemoryBytes}
 		}
 		return Checkpoint(ctx, in.Pacer, held)

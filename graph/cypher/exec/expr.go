@@ -84,7 +84,8 @@ func (c *compiler) stepped(e ast.Expr, compiled eval) eval {
 	case *ast.IntegerLiteral, *ast.FloatLiteral, *ast.StringLiteral, *ast.BooleanLiteral, *ast.NullLiteral, *ast.Parameter, *ast.Variable:
 		return compiled
 	}
-	if c.computations++; c.computations <= uncounted {
+	c.computations++
+	if c.computations <= uncounted {
 		return compiled
 	}
 	return func(r *run) (value.Value, error) {
@@ -224,7 +225,8 @@ func literals(list []ast.Expr) ([]value.Value, bool) {
 
 // mapLiteral evaluates the entries as they are written, each into its place among the sorted keys, which all its maps share.
 func (c *compiler) mapLiteral(x *ast.MapLiteral) eval {
-	keys, items := make([]string, len(x.Entries)), make([]eval, len(x.Entries))
+	keys := make([]string, len(x.Entries))
+	items := make([]eval, len(x.Entries))
 	for i, entry := range x.Entries {
 		keys[i], items[i] = entry.Key.Text, c.expr(entry.Value)
 	}
@@ -233,7 +235,8 @@ func (c *compiler) mapLiteral(x *ast.MapLiteral) eval {
 
 // mapWith computes entries in their order. Of equal keys the last one wins. All its maps share their keys.
 func mapWith(written []string, items []eval) eval {
-	keys, places := slices.Compact(slices.Sorted(slices.Values(written))), make([]int, len(written))
+	keys := slices.Compact(slices.Sorted(slices.Values(written)))
+	places := make([]int, len(written))
 	for i, key := range written {
 		places[i], _ = slices.BinarySearch(keys, key)
 	}
@@ -257,7 +260,8 @@ func (c *compiler) isNull(x *ast.IsNull) eval {
 }
 
 func (c *compiler) caseOf(x *ast.Case) eval {
-	subject, otherwise := c.optionalExpr(x.Subject), c.optionalExpr(x.Else)
+	subject := c.optionalExpr(x.Subject)
+	otherwise := c.optionalExpr(x.Else)
 	type branch struct {
 		when, then eval
 		test       bool // when is a condition, and not a value for the subject

@@ -44,7 +44,8 @@ func (c *compiler) hashJoin(o *plan.HashJoin) stage {
 
 func (o *hashJoin) push(r *run) error {
 	c := r.caching().cacheFor(o.place)
-	if c.uses++; (o.eager || c.uses > scansBeforeHashing) && !c.off && !c.hashed.built() {
+	c.uses++
+	if (o.eager || c.uses > scansBeforeHashing) && !c.off && !c.hashed.built() {
 		if err := o.build(r, c); err != nil {
 			return err
 		}
@@ -52,9 +53,12 @@ func (o *hashJoin) push(r *run) error {
 	if !c.hashed.built() {
 		return o.scan.push(r)
 	}
-	table, nodes, before := c.hashed, c.nodes, r.charges()
+	table := c.hashed
+	nodes := c.nodes
+	before := r.charges()
 	v, err := o.probe(r)
-	if r.built = before.built; err != nil {
+	r.built = before.built
+	if err != nil {
 		if r.recovers(err, before) {
 			return o.scan.push(r)
 		}
@@ -97,7 +101,8 @@ func (o *joining) build(r *run, c *cache) error {
 		c.off = true
 		return nil
 	}
-	nodes, hashes := make([]graph.NodeID, 0, count), make([]uint64, 0, count)
+	nodes := make([]graph.NodeID, 0, count)
+	hashes := make([]uint64, 0, count)
 	for id, ok := cursor.Next(); ok; id, ok = cursor.Next() {
 		if err := r.visit(); err != nil {
 			return err
@@ -105,13 +110,15 @@ func (o *joining) build(r *run, c *cache) error {
 		before := r.charges()
 		v, err := o.keyOf(r, g, id)
 		if err != nil {
-			if c.off = true; r.recovers(err, before) {
+			c.off = true
+			if r.recovers(err, before) {
 				return nil
 			}
 			return err
 		}
 		if !v.IsNull() {
-			nodes, hashes = append(nodes, id), append(hashes, value.Hash(v, hashSeed))
+			nodes = append(nodes, id)
+			hashes = append(hashes, value.Hash(v, hashSeed))
 		}
 	}
 	if !c.off { // else a key has needed its memory

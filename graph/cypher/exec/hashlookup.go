@@ -12,7 +12,9 @@ const minHashedList = 12
 
 // hashedIn compiles IN. It builds a hash table for a list that it meets again and again.
 func (c *compiler) hashedIn(x *ast.Binary) eval {
-	left, right, place := c.expr(x.Left), c.expr(x.Right), c.cachePlace()
+	left := c.expr(x.Left)
+	right := c.expr(x.Right)
+	place := c.cachePlace()
 	return func(r *run) (value.Value, error) {
 		before := r.built
 		a, err := left(r)
@@ -28,7 +30,8 @@ func (c *compiler) hashedIn(x *ast.Binary) eval {
 		if list.Kind() != value.KindList || len(list.List()) < minHashedList || a.IsNull() || a.Kind() == value.KindList || a.Kind() == value.KindMap {
 			return in(a, list), nil
 		}
-		items, table := list.List(), r.hashedList(place, list.List())
+		items := list.List()
+		table := r.hashedList(place, list.List())
 		if table == nil {
 			return in(a, list), r.steps(len(items) / cellsPerStep)
 		}
@@ -54,7 +57,8 @@ func (r *run) hashedList(place int, items []value.Value) *cache {
 	if c.hashed.built() {
 		return c
 	}
-	if c.uses++; c.uses <= 2*scansBeforeHashing || len(items) > math.MaxInt32 || !r.caching().enlarge(c, int64(len(items))*hashIndexBytes) {
+	c.uses++
+	if c.uses <= 2*scansBeforeHashing || len(items) > math.MaxInt32 || !r.caching().enlarge(c, int64(len(items))*hashIndexBytes) {
 		return nil
 	}
 	hashes := make([]uint64, len(items))
@@ -62,7 +66,8 @@ func (r *run) hashedList(place int, items []value.Value) *cache {
 		if r.step() != nil { // the caller's next step reports it
 			return nil
 		}
-		if c.hasNull = c.hasNull || item.IsNull(); item.Kind() != value.KindList && item.Kind() != value.KindMap {
+		c.hasNull = c.hasNull || item.IsNull()
+		if item.Kind() != value.KindList && item.Kind() != value.KindMap {
 			hashes[i] = value.Hash(item, hashSeed)
 		}
 	}

@@ -38,7 +38,8 @@ func (h *holdings) add(r *run, row []value.Value) (own, nested int64) {
 			}
 			own += identityBytes
 		}
-		if own += bytes; h.begun && (v.Kind() == value.KindList || v.Kind() == value.KindMap) {
+		own += bytes
+		if h.begun && (v.Kind() == value.KindList || v.Kind() == value.KindMap) {
 			nested += max(0, v.Spread()-bytes)
 		}
 	}

@@ -55,7 +55,8 @@ func (c *compiler) indexing(o *plan.IndexScan) *indexing {
 		x.narrowers = append(x.narrowers, c.indexing(narrower))
 	}
 	x.reaching = c.pipeline(o.Reaching)
-	x.equal, x.looseOrder = c.exprs(o.Equal), o.In != nil || o.IfComplete
+	x.equal = c.exprs(o.Equal)
+	x.looseOrder = o.In != nil || o.IfComplete
 	if o.In != nil {
 		x.in = c.expr(o.In)
 		x.inFrom, x.inTo = c.bound(o.InFrom, 1), c.bound(o.InTo, -1)
@@ -246,7 +247,8 @@ func (c *compiler) bound(b *plan.Bound, tighter int) func(r *run) (bound *graph.
 	if b == nil {
 		return func(*run) (*graph.Bound, bool, error) { return nil, false, nil }
 	}
-	e, also := c.expr(b.Value), c.bound(b.Also, tighter)
+	e := c.expr(b.Value)
+	also := c.bound(b.Also, tighter)
 	return func(r *run) (*graph.Bound, bool, error) {
 		v, err := e(r)
 		if err == nil && b.Also != nil {
@@ -273,7 +275,8 @@ func (o *indexScan) each(r *run, index *graph.Index, p part) error {
 		if i > 0 && value.Equivalent(item, p.list[i-1]) {
 			continue
 		}
-		next.equal, next.list = append(slices.Clip(p.equal), item), nil
+		next.equal = append(slices.Clip(p.equal), item)
+		next.list = nil
 		if err := unlessCutOff(o.walk(r, index, next)); err != nil {
 			return err
 		}
@@ -437,7 +440,8 @@ func (x *indexing) inOrder(r *run) (rows [][]value.Value, held int64, err error)
 			size += weight(p)
 			row = append(row, p)
 		}
-		rows, held = append(rows, row), held+size
+		rows = append(rows, row)
+		held += size
 		if err := r.hold(size); err != nil {
 			return err
 		}

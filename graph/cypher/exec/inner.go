@@ -96,11 +96,15 @@ func refused(detail, format string, args ...any) error {
 
 func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]string, []value.Value) error) error {
 	s := statements.Get().(*statement)
-	if s.inputs = *r.inputs; s.inputs.Transactions == nil { // as in RunWith
+	s.inputs = *r.inputs
+	if s.inputs.Transactions == nil { // as in RunWith
 		defer s.release()
 	}
-	q, in, inner := prepared.Query, &s.inputs, &s.run
-	in.Parameters, in.paged = parameters, r.fn.Paged
+	q := prepared.Query
+	in := &s.inputs
+	inner := &s.run
+	in.Parameters = parameters
+	in.paged = r.fn.Paged
 	compiled, g, err := r.planInner(prepared, in)
 	if err != nil {
 		return err
@@ -111,8 +115,11 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 	for _, symbol := range q.Given {
 		inner.row[symbol.Slot], _ = parameters.Lookup(symbol.Name)
 	}
-	inner.fn.Random, inner.fn.Before = r.fn.Random, r.fn.Before
-	inner.depth, inner.rows, inner.memory = r.depth+1, r.rows, r.memory+r.inRow+r.built
+	inner.fn.Random = r.fn.Random
+	inner.fn.Before = r.fn.Before
+	inner.depth = r.depth + 1
+	inner.rows = r.rows
+	inner.memory = r.memory + r.inRow + r.built
 	inner.outer = r
 	inner.takeOver(r)
 	inner.endsInPlace = r.callsInPlace && onlyMerges(compiled)
@@ -134,9 +141,11 @@ func (r *run) runInner(prepared *Prepared, parameters *value.Map, row func([]str
 // planInner returns the program of an inner query, and the version on which it starts. Planning needs a frozen version, so a MERGE
 // that needs none is planned again only when the number of its runs has doubled.
 func (r *run) planInner(p *Prepared, in *Inputs) (*program, *graph.Graph, error) {
-	g, last := r.graph(), r.merges[p]
+	g := r.graph()
+	last := r.merges[p]
 	if last != nil && r.callsInPlace {
-		if last.runs++; last.runs&(last.runs-1) != 0 {
+		last.runs++
+		if last.runs&(last.runs-1) != 0 {
 			return last.program, r.draft.Peek(), nil
 		}
 	}
@@ -170,8 +179,13 @@ const maxInnerMerges, maxInnerMergeText = 32, 512
 
 // takeOver makes a run continue where another one stopped.
 func (r *run) takeOver(from *run) {
-	r.stride, r.throttle, r.stats, r.pending = from.stride, from.throttle, from.stats, from.pending
-	r.warningCauses, r.made, r.slept = from.warningCauses, from.made, from.slept
+	r.stride = from.stride
+	r.throttle = from.throttle
+	r.stats = from.stats
+	r.pending = from.pending
+	r.warningCauses = from.warningCauses
+	r.made = from.made
+	r.slept = from.slept
 	r.fn.Absorbed = from.fn.Absorbed
 }
 
@@ -198,7 +212,8 @@ func (o *passOut) push(r *run) error {
 	r.takeOver(o.outer)
 	kept := o.outer.memory - before
 	o.outer.memory -= own
-	r.memory, o.held = r.memory+kept, o.held+kept
+	r.memory += kept
+	o.held += kept
 	return o.err
 }
 

@@ -38,7 +38,8 @@ func readsInPlace(ops plan.Pipeline, atEnd bool) bool {
 
 // unfrozenRows returns how many rows of the current writing operator can go on without a frozen version, or -1.
 func (c *compiler) unfrozenRows() int {
-	next, last := c.remaining[1:], c.remaining[len(c.remaining)-1]
+	next := c.remaining[1:]
+	last := c.remaining[len(c.remaining)-1]
 	if !c.inPlace() || !readsInPlace(next, c.bodyEnds[last]) {
 		return -1
 	}

@@ -38,9 +38,14 @@ const (
 func (n *neighbours) prepare(r *run, place int, node graph.NodeID, pairs uint64, d graph.Direction, types []graph.Type) (bool, error) {
 	g := r.graph()
 	if n.node != node || n.version != g {
-		n.version, n.node, n.met, n.nextLook, n.width = g, node, 0, pairsBeforeFiltering, 0
+		n.version = g
+		n.node = node
+		n.met = 0
+		n.nextLook = pairsBeforeFiltering
+		n.width = 0
 	}
-	if n.met += pairs; n.width > 0 || n.met < n.nextLook {
+	n.met += pairs
+	if n.width > 0 || n.met < n.nextLook {
 		return n.width > 0, nil
 	}
 	n.nextLook = 2*n.met + 1
@@ -94,7 +99,9 @@ func (c *compiler) closingOf(e *plan.Expand, after plan.Pipeline) *closing {
 		switch later := op.(type) {
 		case *plan.NodeFilter, *plan.Recheck:
 		case *plan.Expand:
-			known, other, d := later.From.Symbol, later.To.Symbol, later.Direction
+			known := later.From.Symbol
+			other := later.To.Symbol
+			d := later.Direction
 			if !later.Into {
 				found = append(found, other)
 				continue
@@ -138,14 +145,17 @@ func (o *intersect) push(r *run) error {
 	} else if !ready {
 		return o.expand.push(r)
 	}
-	e, skipped := g.Expand(from.NodeID(), o.direction, o.ids), 0
+	e := g.Expand(from.NodeID(), o.direction, o.ids)
+	skipped := 0
 	for e.Next() {
 		lacks := o.filter.lacks(e.Other())
-		if skipped++; lacks && skipped < maxSkipped {
+		skipped++
+		if lacks && skipped < maxSkipped {
 			continue
 		}
 		err := r.steps(skipped / edgesPerSearch)
-		if skipped = 0; err == nil && !lacks {
+		skipped = 0
+		if err == nil && !lacks {
 			err = o.follow(r, &e)
 		}
 		if err != nil {

@@ -41,7 +41,8 @@ func (c *compiler) unlessAllSkipped(p plan.Pipeline) stage {
 	if count == nil {
 		return nil
 	}
-	label, skip := c.label(name), c.expr(count)
+	label := c.label(name)
+	skip := c.expr(count)
 	return check(func(r *run) (bool, error) {
 		n, err := skip(r)
 		if err != nil || n.Kind() != value.KindInt || n.Int() <= 0 || r.graph().Tracked() { // SKIP reports what is wrong with it

@@ -87,7 +87,8 @@ func (o *loadCSV) read(r *run, records *csvReader, name string) error {
 			if err := r.Charge(int64(len(fields)) * headerColumnBytes); err != nil {
 				return err
 			}
-			columns, base = newHeader(fields), r.built
+			columns = newHeader(fields)
+			base = r.built
 			continue
 		case o.clause.Headers:
 			if err := r.Charge(int64(len(columns.keys)) * valueBytes); err != nil {

@@ -144,7 +144,8 @@ type screenedScan struct {
 }
 
 func (o *screenedScan) push(r *run) error {
-	screen, cursor := o.ahead.screen(r), labelled(r, o.label)
+	screen := o.ahead.screen(r)
+	cursor := labelled(r, o.label)
 	for id, ok := cursor.Next(); ok; id, ok = cursor.Next() {
 		if screen.on && screen.drops(r, id) {
 			continue

@@ -23,7 +23,8 @@ func (c *compiler) heldPattern(e ast.Expr) *regex.Pattern {
 	}
 	before := c.regexBytes
 	pattern, err := regex.CompileWithin(literal.Value, func(bytes int) error {
-		if c.regexBytes += bytes; c.regexBytes > heldRegexBytes+heldRegexBytesPerByte*min(len(c.query.Text), regex.MaxExpression/8) {
+		c.regexBytes += bytes
+		if c.regexBytes > heldRegexBytes+heldRegexBytesPerByte*min(len(c.query.Text), regex.MaxExpression/8) {
 			return errNotHeld
 		}
 		return nil
@@ -37,7 +38,9 @@ func (c *compiler) heldPattern(e ast.Expr) *regex.Pattern {
 
 // matches compiles =~, which must match the whole string.
 func (c *compiler) matches(x *ast.Binary) eval {
-	left, right, held := c.expr(x.Left), c.expr(x.Right), c.heldPattern(x.Right)
+	left := c.expr(x.Left)
+	right := c.expr(x.Right)
+	held := c.heldPattern(x.Right)
 	return func(r *run) (value.Value, error) {
 		before := r.built
 		a, err := left(r)

@@ -53,7 +53,8 @@ func (c *compiler) mergeScan(o *plan.LabelScan) stage {
 				return scan(next, p).push(r)
 			}
 			for i := 0; i < len(nodes) && err == nil; i++ {
-				if r.row[m.slot], err = value.Node(nodes[i]), r.visit(); err == nil {
+				r.row[m.slot], err = value.Node(nodes[i]), r.visit()
+				if err == nil {
 					err = r.pass(next)
 				}
 			}
@@ -90,14 +91,16 @@ func (m *mergeScan) table(r *run) *mergeTable {
 	keys, owner := buffer[:0], r.outermost()
 	for _, name := range m.keys {
 		key, used := r.key(name)
-		keys, known = append(keys, key), known && used
+		keys = append(keys, key)
+		known = known && used
 	}
 	at := slices.IndexFunc(owner.mergeTables, func(t *mergeTable) bool { return t.label == label && slices.Equal(t.keys, keys) })
 	if !known || at < 0 && len(owner.mergeTables) == maxMergeTables {
 		return nil
 	}
 	if at < 0 {
-		at, owner.mergeTables = len(owner.mergeTables), append(owner.mergeTables, &mergeTable{label: label, keys: slices.Clone(keys)})
+		at = len(owner.mergeTables)
+		owner.mergeTables = append(owner.mergeTables, &mergeTable{label: label, keys: slices.Clone(keys)})
 	}
 	return owner.mergeTables[at]
 }
@@ -109,16 +112,20 @@ func (m *mergeScan) find(r *run) (nodes []graph.NodeID, found bool, _ error) {
 	if t == nil || t.off {
 		return nil, false, nil
 	}
-	if t.uses++; t.uses == 1 { // a table costs about as much as one scan
+	t.uses++
+	if t.uses == 1 { // a table costs about as much as one scan
 		return nil, false, nil
 	}
-	hash, before, g := uint64(0), r.charges(), r.graph().Untracked()
+	hash := uint64(0)
+	before := r.charges()
+	g := r.graph().Untracked()
 	for i, probe := range m.values {
 		v, err := probe(r)
 		if err != nil && r.recovers(err, before) {
 			return nil, false, nil
 		}
-		if r.built = before.built; err != nil {
+		r.built = before.built
+		if err != nil {
 			return nil, false, err
 		}
 		if r.graph().Tracked() {
@@ -181,14 +188,19 @@ func (t *mergeTable) build(r *run, g *graph.Graph) error {
 		t.off = true
 		return nil
 	}
-	nodes, hashes := make([]graph.NodeID, 0, count), make([]uint64, 0, count)
-	all, reader := g.NodesWithLabel(t.label), graph.NewNodeReader(g)
+	nodes := make([]graph.NodeID, 0, count)
+	hashes := make([]uint64, 0, count)
+	all := g.NodesWithLabel(t.label)
+	reader := graph.NewNodeReader(g)
 	for id, ok := all.Next(); ok; id, ok = all.Next() {
 		if err := r.visit(); err != nil {
 			return err
 		}
-		nodes, hashes = append(nodes, id), append(hashes, t.hashOf(&reader, id))
+		nodes = append(nodes, id)
+		hashes = append(hashes, t.hashOf(&reader, id))
 	}
-	t.nodes, t.hashed, t.later = nodes, newHashIndex(hashes), &laterNodes{byHash: map[uint64][]graph.NodeID{}}
+	t.nodes = nodes
+	t.hashed = newHashIndex(hashes)
+	t.later = &laterNodes{byHash: map[uint64][]graph.NodeID{}}
 	return nil
 }

@@ -54,7 +54,8 @@ func (o *indexScan) walkNarrowing(r *run, index *graph.Index, p part) error {
 			if err != nil {
 				return err
 			}
-			if due *= 2; subset != nil {
+			due *= 2
+			if subset != nil {
 				defer r.release(held)
 				return o.walkFrom(r, x.cursor(subset, p), id)
 			}
@@ -72,7 +73,8 @@ func (o *indexScan) walkFrom(r *run, cursor indexCursor, first uint64) error {
 		if !ok {
 			return nil
 		}
-		if reached = reached || id == first; reached {
+		reached = reached || id == first
+		if reached {
 			if err := o.pass(r, entity); err != nil {
 				return err
 			}
@@ -101,7 +103,8 @@ func (x *indexing) narrowed(r *run, index *graph.Index, current uint64, most int
 		return nil, 0, err
 	}
 	return subsetOf(r, index, current, func() (id uint64, ok bool) {
-		if ok = len(ids) > 0; ok {
+		ok = len(ids) > 0
+		if ok {
 			id, ids = ids[0], ids[1:]
 		}
 		return id, ok
@@ -135,7 +138,8 @@ func (x *indexing) reachedIfFew(r *run, most int) (ids []uint64, few bool, _ err
 	for _, s := range x.reaching {
 		rows := 0
 		bounded = append(bounded, s, check(func(*run) (bool, error) {
-			if rows++; rows > most {
+			rows++
+			if rows > most {
 				return false, tooMany
 			}
 			return true, nil

@@ -17,7 +17,9 @@ type foreach struct {
 
 func (c *compiler) foreach(o *plan.Foreach) stage {
 	frozen := c.writingBody(o.Body)
-	list, body, w := c.expr(o.Clause.List), c.pipeline(o.Body), c.waiting(o, o.Clause.Live, o.Last)
+	list := c.expr(o.Clause.List)
+	body := c.pipeline(o.Body)
+	w := c.waiting(o, o.Clause.Live, o.Last)
 	slot, listSearches := o.Clause.Out.Slot, searches(o.Clause.List)
 	return func(next operator, p *pipe) operator {
 		return &foreach{newBarrier(next, p, w), list, slot, body, listSearches, frozen}
@@ -30,7 +32,8 @@ func (o *foreach) push(r *run) error {
 	began := r.graph()
 	r.seeWrites(o.listSearches)
 	v, err := o.list(r)
-	if r.setGraph(began); err != nil {
+	r.setGraph(began)
+	if err != nil {
 		return err
 	}
 	if v.IsNull() {
@@ -83,7 +86,8 @@ func (c *compiler) callSubquery(o *plan.CallSubquery) stage {
 		return func(next operator, _ *pipe) operator { return &subquery{through{next}, inner, returns} }
 	}
 	inner, frozen := c.writingUnion(o.Inner)
-	w, procedure := c.waiting(o, o.Clause.Live, o.Last), c.soleProcedure(o.Inner)
+	w := c.waiting(o, o.Clause.Live, o.Last)
+	procedure := c.soleProcedure(o.Inner)
 	w.linear = false // a row may become several
 	return func(next operator, p *pipe) operator {
 		return &writingSubquery{newBarrier(next, p, w), inner, returns, frozen, procedure}

@@ -76,8 +76,10 @@ func (c *compiler) binary(x *ast.Binary) eval {
 			return c.hashedIn(x)
 		}
 	}
-	left, right := c.expr(x.Left), c.expr(x.Right)
-	compute, joins := operation(x), x.Operator == ast.OpAdd || x.Operator == ast.OpConcat
+	left := c.expr(x.Left)
+	right := c.expr(x.Right)
+	compute := operation(x)
+	joins := x.Operator == ast.OpAdd || x.Operator == ast.OpConcat
 	return func(r *run) (value.Value, error) {
 		before := r.built
 		a, err := left(r)
@@ -103,7 +105,8 @@ func (c *compiler) binary(x *ast.Binary) eval {
 }
 
 func (c *compiler) logic(x *ast.Binary) eval {
-	left, right := c.expr(x.Left), c.expr(x.Right)
+	left := c.expr(x.Left)
+	right := c.expr(x.Right)
 	decided, join := value.False, value.Ternary.And
 	switch x.Operator {
 	case ast.OpOr:
@@ -247,7 +250,8 @@ func in(a, list value.Value) value.Value {
 	}
 	found := value.False
 	for _, item := range list.List() {
-		if found = found.Or(value.Equal(a, item)); found == value.True {
+		found = found.Or(value.Equal(a, item))
+		if found == value.True {
 			break
 		}
 	}
@@ -287,7 +291,8 @@ func concat(x *ast.Binary, a, b value.Value) (value.Value, error) {
 
 // normalized compiles IS NORMALIZED, which is null for anything but a text.
 func (c *compiler) normalized(x *ast.Binary) eval {
-	operand, form := c.expr(x.Left), x.Right.(*ast.StringLiteral).Value
+	operand := c.expr(x.Left)
+	form := x.Right.(*ast.StringLiteral).Value
 	return func(r *run) (value.Value, error) {
 		before := r.built
 		v, err := operand(r)

@@ -14,7 +14,8 @@ type optional struct {
 }
 
 func (c *compiler) optional(o *plan.Optional) stage {
-	inner, nulls := c.pipeline(o.Inner), slots(o.Nulls)
+	inner := c.pipeline(o.Inner)
+	nulls := slots(o.Nulls)
 	return func(next operator, p *pipe) operator {
 		made := &optional{next: next, nulls: nulls}
 		made.inner = inner.open(tailFunc(func(r *run) error {

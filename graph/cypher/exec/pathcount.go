@@ -63,7 +63,8 @@ type countPaths struct {
 const visitsPerStart = 16
 
 func (c *compiler) countPaths(o *plan.CountPaths) stage {
-	labels, hops := c.labelList(o.Labels), c.hops(o.Hops)
+	labels := c.labelList(o.Labels)
+	hops := c.hops(o.Hops)
 	return func(next operator, p *pipe) operator { return &countPaths{through{next}, p.aggregate, labels, hops} }
 }
 
@@ -98,7 +99,8 @@ func (o *countPaths) resolve(r *run) (chain graph.Chain, known bool) {
 	chain.Labels, known = r.labelList(o.labels)
 	for i := range o.hops {
 		h, ok := o.hops[i].resolve(r)
-		chain.Hops, known = append(chain.Hops, h), known && ok
+		chain.Hops = append(chain.Hops, h)
+		known = known && ok
 	}
 	return chain, known
 }
@@ -127,20 +129,24 @@ type countDegree struct {
 }
 
 func (c *compiler) countDegree(o *plan.CountDegree) stage {
-	h, u := c.hop(o.Hop), uniqueOf(o.Expand.Unique)
+	h := c.hop(o.Hop)
+	u := uniqueOf(o.Expand.Unique)
 	return func(next operator, p *pipe) operator {
 		return &countDegree{through: through{next}, into: p.aggregate, from: o.Expand.From.Symbol.Slot, hop: &h, unique: &u}
 	}
 }
 
 func (o *countDegree) push(r *run) error {
-	g, from := r.graph(), r.row[o.from]
+	g := r.graph()
+	from := r.row[o.from]
 	if g.Tracked() || r.suppressed != nil || from.Kind() != value.KindNode {
 		return o.next.push(r)
 	}
 	if o.version != g {
 		h, known := o.hop.resolve(r)
-		o.version, o.reach, o.known = g, g.Paths().Reach(h), known
+		o.version = g
+		o.reach = g.Paths().Reach(h)
+		o.known = known
 	}
 	if !o.known {
 		return nil

@@ -24,7 +24,8 @@ func (c *compiler) elementTests(list []plan.ElementTest) (tests elementTests) {
 		test := elementTest{slot: o.Variable.Slot, where: c.expr(q.Where), at: q.Where, want: value.TernaryOf(q.Kind == ast.QuantifierAll), moved: o.Moved}
 		switch {
 		case o.Of != nil:
-			kind, test.of = &tests.groups, o.Of.Slot
+			kind = &tests.groups
+			test.of = o.Of.Slot
 		case o.Interior:
 			kind = &tests.interior
 		case o.Nodes:
@@ -41,7 +42,8 @@ func holdAll(r *run, tests []elementTest, v value.Value, speculative bool) (bool
 		test, before := &tests[i], r.charges()
 		r.row[test.slot] = v
 		t, err := truth(r, test.where, test.at)
-		switch r.built = before.built; {
+		r.built = before.built
+		switch {
 		case err == nil && t == test.want:
 		case err == nil || !test.moved && !speculative || !r.recovers(err, before):
 			return false, err

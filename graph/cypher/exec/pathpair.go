@@ -43,9 +43,11 @@ func (s *pathSearch) anchorAt(r *run, root graph.NodeID, backward bool) *anchor 
 // abandon drops all anchors of the search after this one could not grow. If others took its memory, later rows try again.
 func (a *anchor) abandon(r *run) {
 	c := a.cache
-	version, crowded := c.version, c.off && c.bytes > 2*a.held
+	version := c.version
+	crowded := c.off && c.bytes > 2*a.held
 	r.caching().empty(c)
-	c.version, c.off = version, !crowded
+	c.version = version
+	c.off = !crowded
 }
 
 // pathsVisitor is called with the relationships that follow the search's path. They are valid only during the call.
@@ -67,7 +69,8 @@ func (s *pathSearch) connect(r *run, from, to graph.NodeID, all bool, visit path
 			speculative := s.speculative
 			s.speculative = true
 			err := s.connectTrees(r, from, to, a, all, visit)
-			if s.speculative = speculative; !errors.Is(err, errUndecided) {
+			s.speculative = speculative
+			if !errors.Is(err, errUndecided) {
 				return err
 			}
 		}
@@ -77,7 +80,8 @@ func (s *pathSearch) connect(r *run, from, to graph.NodeID, all bool, visit path
 
 // connectTrees is connect with new trees, but for that of an anchor, which may be nil.
 func (s *pathSearch) connectTrees(r *run, from, to graph.NodeID, a *anchor, all bool, visit pathsVisitor) error {
-	left, right := &pathTree{}, &pathTree{backward: true}
+	left := &pathTree{}
+	right := &pathTree{backward: true}
 	defer left.release(r)
 	defer right.release(r)
 	if a != nil && a.backward {
@@ -85,7 +89,8 @@ func (s *pathSearch) connectTrees(r *run, from, to graph.NodeID, a *anchor, all 
 	} else if a != nil {
 		left = &a.pathTree
 	}
-	left.keepsTies, right.keepsTies = all, all
+	left.keepsTies = all
+	right.keepsTies = all
 	var met []graph.NodeID
 	err := cmp.Or(left.plant(r, from), right.plant(r, to))
 	if err == nil {
@@ -125,11 +130,13 @@ func (s *pathSearch) meet(r *run, left, right *pathTree, a *anchor) (met []graph
 		if len(met) > 0 || left.exhausted() || right.exhausted() || !s.within(int64(len(s.path.ids))+left.radius()+right.radius()+1) {
 			return met, nil
 		}
-		if near, far = left, right; right.width() < left.width() {
+		near, far = left, right
+		if right.width() < left.width() {
 			near, far = right, left
 		}
 		if a != nil && far == &a.pathTree {
-			if a.credit += near.width(); a.credit >= far.width() {
+			a.credit += near.width()
+			if a.credit >= far.width() {
 				near, far, a.credit = far, near, 0
 			}
 		}
@@ -141,7 +148,9 @@ func (s *pathSearch) meet(r *run, left, right *pathTree, a *anchor) (met []graph
 
 // cycles is connect from a node back to itself, over at least one relationship. It tries each first one.
 func (s *pathSearch) cycles(r *run, node graph.NodeID, all bool, visit pathsVisitor) error {
-	begun, most, found := len(s.path.ids), s.max, false
+	begun := len(s.path.ids)
+	most := s.max
+	found := false
 	defer func() { s.max = most }()
 	each := func(all bool, visit pathsVisitor) (err error) {
 		e := r.graph().Expand(node, s.direction, s.types)
@@ -160,14 +169,16 @@ func (s *pathSearch) cycles(r *run, node graph.NodeID, all bool, visit pathsVisi
 	}
 	var shortest []graph.RelationshipID
 	err := each(false, func(rest []graph.RelationshipID) error {
-		found, shortest = true, slices.Concat(s.path.ids[begun:], rest)
+		found = true
+		shortest = slices.Concat(s.path.ids[begun:], rest)
 		s.max = int64(begun + len(rest)) // only a shorter one matters now
 		return nil
 	})
 	if err != nil || !found {
 		return err
 	}
-	if s.max++; all {
+	s.max++
+	if all {
 		return each(true, visit)
 	}
 	return visit(shortest)

@@ -112,14 +112,18 @@ func (s *pathSearch) begin(r *run) (possible bool, err error) {
 		return false, err
 	}
 	s.types, s.any = s.choice.types(r, s.types[:0])
-	s.max, s.left, s.speculative = s.writtenMax, value.Null, false
+	s.max = s.writtenMax
+	s.left = value.Null
+	s.speculative = false
 	s.path.cut(0)
 	for _, bound := range s.lengths {
-		if possible, err = s.limitLength(r, bound); !possible {
+		possible, err = s.limitLength(r, bound)
+		if !possible {
 			return false, err
 		}
 	}
-	if possible, err = s.holdAll(r, s.elements.nodes, r.row[s.from]); possible && s.into {
+	possible, err = s.holdAll(r, s.elements.nodes, r.row[s.from])
+	if possible && s.into {
 		return s.holdAll(r, s.elements.nodes, r.row[s.to])
 	}
 	return possible, err
@@ -167,9 +171,11 @@ func (s *pathSearch) takes(r *run, e *graph.Expansion, at graph.NodeID, backward
 	if !s.tests.hold(r, id, s.want) {
 		return false, nil
 	}
-	over, other := value.Relationship(id), value.Node(e.Other())
+	over := value.Relationship(id)
+	other := value.Node(e.Other())
 	if s.step != nil {
-		from, to := value.Node(at), other
+		from := value.Node(at)
+		to := other
 		if backward {
 			from, to = to, from
 		}
@@ -187,7 +193,9 @@ func (s *pathSearch) checkStep(r *run, from, over, to value.Value) (bool, error)
 	if ok, err := s.leaves(r, from.NodeID()); !ok {
 		return false, err
 	}
-	r.row[s.step.from], r.row[s.step.over], r.row[s.step.to] = from, over, to
+	r.row[s.step.from] = from
+	r.row[s.step.over] = over
+	r.row[s.step.to] = to
 	if s.step.arrives != nil {
 		if ok, err := s.check(r, s.step.arrives); !ok {
 			return false, err
@@ -207,7 +215,8 @@ func (s *pathSearch) leaves(r *run, at graph.NodeID) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		s.left, s.mayLeave = value.Node(at), ok
+		s.left = value.Node(at)
+		s.mayLeave = ok
 	}
 	return s.mayLeave, nil
 }

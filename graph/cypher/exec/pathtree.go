@@ -70,8 +70,12 @@ func (t *pathTree) leastDistance(node graph.NodeID) (distance int64, reachable b
 // extend follows the relationships of the next node, and tells reached, if not nil, of each. A tree avoids the search's path,
 // unless it is in a cache.
 func (t *pathTree) extend(r *run, s *pathSearch, reached func(from, to int, over graph.RelationshipID, fresh bool) error) error {
-	at, here, node, direction := t.next, t.arrivals[t.next], t.nodes[t.next], s.direction
-	if t.next++; t.backward {
+	at := t.next
+	here := t.arrivals[t.next]
+	node := t.nodes[t.next]
+	direction := s.direction
+	t.next++
+	if t.backward {
 		direction = direction.Opposite()
 	} else if ok, err := s.leaves(r, node); !ok {
 		return err
@@ -128,7 +132,8 @@ func (t *pathTree) addTie(r *run, to *arrival, added tie) error {
 	if err := t.charge(r, tieBytes); err != nil {
 		return err
 	}
-	if added.next = int32(len(t.ties)); to.lastTie > 0 {
+	added.next = int32(len(t.ties))
+	if to.lastTie > 0 {
 		last := &t.ties[to.lastTie-1]
 		added.next, last.next = last.next, added.next
 	}

@@ -26,7 +26,8 @@ func (p *relationshipStack) has(id graph.RelationshipID) bool {
 }
 
 func (p *relationshipStack) push(id graph.RelationshipID) {
-	if p.ids = append(p.ids, id); len(p.ids) > scannedIDs {
+	p.ids = append(p.ids, id)
+	if len(p.ids) > scannedIDs {
 		if p.later == nil {
 			p.later = map[graph.RelationshipID]bool{}
 		}
@@ -65,7 +66,9 @@ func (s *pathSearch) walk(r *run, from graph.NodeID, visit pathVisitor) error {
 	if !extend || !s.any || err != nil {
 		return err
 	}
-	held, last, top := int64(0), 0, s.frame(0)
+	held := int64(0)
+	last := 0
+	top := s.frame(0)
 	more, err := s.enter(r, top, from)
 	for err == nil && (more || last > 0) {
 		if !more {
@@ -73,13 +76,17 @@ func (s *pathSearch) walk(r *run, from graph.NodeID, visit pathVisitor) error {
 			top = s.frames[last]
 		}
 		s.path.cut(top.depth)
-		id, to, taken := top.edges.Relationship(), top.edges.Other(), false
+		id := top.edges.Relationship()
+		to := top.edges.Other()
+		taken := false
 		if err = r.visit(); err == nil && !s.path.has(id) {
-			if taken = s.takesAll; !taken {
+			taken = s.takesAll
+			if !taken {
 				taken, err = s.takes(r, &top.edges, top.node, false)
 			}
 		}
-		if more = top.edges.Next(); !taken {
+		more = top.edges.Next()
+		if !taken {
 			continue
 		}
 		s.path.push(id)
@@ -91,13 +98,15 @@ func (s *pathSearch) walk(r *run, from graph.NodeID, visit pathVisitor) error {
 			top = s.frame(last)
 		}
 		if bytes := int64(last)*frameBytes + int64(len(s.path.ids))*pathIDBytes - held; bytes > walkPiece {
-			held, err = held+bytes, r.hold(bytes)
+			held += bytes
+			err = r.hold(bytes)
 		}
 		if err == nil {
 			more, err = s.enter(r, top, to)
 		}
 	}
-	if r.release(held); held > 0 {
+	r.release(held)
+	if held > 0 {
 		s.frames = nil
 	}
 	return err
@@ -113,8 +122,11 @@ func (s *pathSearch) frame(place int) *walkFrame {
 
 // enter sets a frame to the first relationship of the path's last node, and reports whether there is one to try.
 func (s *pathSearch) enter(r *run, f *walkFrame, at graph.NodeID) (ok bool, err error) {
-	if f.node, f.depth = at, len(s.path.ids); s.conditional {
-		if ok, err = s.leaves(r, at); ok && f.depth > 0 {
+	f.node = at
+	f.depth = len(s.path.ids)
+	if s.conditional {
+		ok, err = s.leaves(r, at)
+		if ok && f.depth > 0 {
 			ok, err = s.holdAll(r, s.elements.interior, value.Node(at))
 		}
 		if !ok {
@@ -134,14 +146,16 @@ func (s *pathSearch) every(r *run, unlisted, bounded bool, next operator) error 
 	}
 	return s.walk(r, r.row[s.from].NodeID(), func(at graph.NodeID, length int64) (bool, error) {
 		if length >= s.min && (!s.into || at == goal.node) {
-			if r.row[s.to] = value.Node(at); !unlisted {
+			r.row[s.to] = value.Node(at)
+			if !unlisted {
 				s.list(r, nil)
 			}
 			if err := r.pass(next); err != nil {
 				return false, err
 			}
 		}
-		if goal.credit++; !s.into || !s.within(length+1) {
+		goal.credit++
+		if !s.into || !s.within(length+1) {
 			return s.within(length + 1), nil
 		}
 		return goal.admits(r, s, at, length)
@@ -165,8 +179,11 @@ func (b *goalBound) admits(r *run, s *pathSearch, at graph.NodeID, length int64)
 	}
 	s.speculative = true
 	err := b.grow(r, s)
-	if s.speculative, b.off = false, err != nil; b.off {
-		if b.anchor.abandon(r); errors.Is(err, errUndecided) {
+	s.speculative = false
+	b.off = err != nil
+	if b.off {
+		b.anchor.abandon(r)
+		if errors.Is(err, errUndecided) {
 			return true, nil
 		}
 		return false, err

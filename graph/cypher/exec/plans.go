@@ -70,7 +70,8 @@ func (p *Plans) program(ctx context.Context, q *bind.Query, g *graph.Graph, basi
 	if len(basis.Facts) > 0 || len(own.probes) == 0 {
 		return own, nil
 	}
-	if basis.Facts, err = own.measure(ctx, g, in); len(basis.Facts) == 0 {
+	basis.Facts, err = own.measure(ctx, g, in)
+	if len(basis.Facts) == 0 {
 		return own, err
 	}
 	return p.cached(q, g, basis, used, pace), nil
@@ -105,9 +106,11 @@ func (p *Plans) cached(q *bind.Query, g *graph.Graph, basis plan.Basis, used *pl
 		if found := p.find(g, basis, used); found != nil {
 			return found
 		}
-		began, pace := time.Now(), work.checkpoint
+		began := time.Now()
+		pace := work.checkpoint
 		made := plan.MakePaced(q, g, basis, pace)
-		if last = (&lastProgram{digest, unbuilt, made.Basis(), p.keep(q, made, pace)}); len(basis.Facts) == 0 {
+		last = (&lastProgram{digest, unbuilt, made.Basis(), p.keep(q, made, pace)})
+		if len(basis.Facts) == 0 {
 			p.last.Store(last)
 		}
 		p.planning.Add(int64(time.Since(began)))
@@ -206,7 +209,8 @@ func (g *planGroup) add(key string, compiled *program) {
 	g.size.entryBytes += entryOverheadBytes + int64(len(key))
 	if !slices.Contains(g.programs, compiled) {
 		g.programs = append(g.programs, compiled)
-		g.size.programs, g.size.regexBytes = g.size.programs+1, g.size.regexBytes+int64(compiled.regexBytes)
+		g.size.programs++
+		g.size.regexBytes += int64(compiled.regexBytes)
 	}
 }
 

@@ -67,7 +67,8 @@ func (r *run) Prefilter(over []string, budget float64) (ids []uint64, ok bool, e
 func (f *prefilter) candidates(r *run, over []string, budget float64) (list []value.Value, ok bool, err error) {
 	tooMany := &pipe{}
 	collect := tailFunc(func(r *run) error {
-		if budget -= f.EachCost; budget < 0 || r.checkMemory(4*candidateBytes*int64(len(list))) != nil {
+		budget -= f.EachCost
+		if budget < 0 || r.checkMemory(4*candidateBytes*int64(len(list))) != nil {
 			return tooMany
 		}
 		list = append(list, r.row[f.Symbol.Slot])
@@ -95,7 +96,8 @@ func (f *prefilter) mayPass(r *run, v value.Value) (bool, error) {
 	before := r.charges()
 	r.row[f.Symbol.Slot] = v
 	passes, err := allHold(r, f.checks)
-	if r.built = before.built; err != nil && r.recovers(err, before) {
+	r.built = before.built
+	if err != nil && r.recovers(err, before) {
 		return true, nil
 	}
 	return passes, err

@@ -78,7 +78,8 @@ func (o *probe) degree(r *run) (uint64, error) {
 		return nil
 	}), done)
 	err := o.start(tailFunc(func(r *run) error {
-		if candidates++; candidates > o.Candidates {
+		candidates++
+		if candidates > o.Candidates {
 			return done
 		}
 		return checking.push(r)
@@ -109,9 +110,11 @@ func (o *probe) holds(r *run) (bool, error) {
 // sample checks some of the candidates of a start, until they stand for enough rows or have exceeded their bound.
 func sample(r *run, start stage, checks pipeline, wanted, most uint64) (enough, exceeded bool, err error) {
 	var candidates, rows uint64
-	done, weight := &pipe{}, max(1, wanted/probedRows)
+	done := &pipe{}
+	weight := max(1, wanted/probedRows)
 	checking := checks.open(tailFunc(func(*run) error {
-		if rows += weight; rows >= wanted {
+		rows += weight
+		if rows >= wanted {
 			enough = true
 			return done
 		}
@@ -119,7 +122,8 @@ func sample(r *run, start stage, checks pipeline, wanted, most uint64) (enough, 
 	}), done)
 	r.seed = 0 // the same data give the same answer
 	err = start(tailFunc(func(r *run) error {
-		if candidates++; candidates > most {
+		candidates++
+		if candidates > most {
 			return done
 		}
 		if r.random()%weight != 0 {

@@ -71,7 +71,8 @@ func (c *compiler) call(o *plan.Call) stage {
 		return c.committingCall(o)
 	}
 	args := c.arguments(&o.Clause.Arguments)
-	conditions, floors := c.conditions(o.Conditions), c.conditions(o.Floors)
+	conditions := c.conditions(o.Conditions)
+	floors := c.conditions(o.Floors)
 	prefilter := c.prefilter(o.Prefilter, conditions)
 	return func(next operator, _ *pipe) operator {
 		return &procedureCall{through{next}, args, o.Clause, conditions, floors, prefilter}
@@ -108,9 +109,13 @@ func (o *procedureCall) push(r *run) error {
 	}
 	// This call may be in the condition of a search that has not yielded its first row.
 	defer func(outer *prefilter, yielded []int, skip int, inSearch bool) {
-		r.prefilter, r.fn.Yielded, r.fn.Skip, r.inSearch = outer, yielded, skip, inSearch
+		r.prefilter = outer
+		r.fn.Yielded = yielded
+		r.fn.Skip = skip
+		r.inSearch = inSearch
 	}(r.prefilter, r.fn.Yielded, r.fn.Skip, r.inSearch)
-	r.fn.Yielded, r.fn.Skip = o.clause.Fields, 0
+	r.fn.Yielded = o.clause.Fields
+	r.fn.Skip = 0
 	r.prefilter = o.prefilter
 	r.inSearch = o.clause.IsSearch()
 	if len(procedure.Columns) == 0 {
@@ -152,14 +157,17 @@ func (r *run) InSearch() bool { return r.inSearch }
 func (r *run) procedure(p *fn.Procedure, args []value.Value, yield func(row []value.Value) error) error {
 	granted, commits := r.granted, r.commits
 	defer func() { r.granted, r.commits = granted, commits }()
-	r.granted, r.commits = p.Writes, p.Commits
+	r.granted = p.Writes
+	r.commits = p.Commits
 	return p.Call(&r.fn, args, func(row []value.Value) error {
-		r.granted, r.commits = granted, commits
+		r.granted = granted
+		r.commits = commits
 		if p.Apart {
 			r.nodes = graph.NewNodeReader(r.fn.Graph)
 		}
 		err := yield(row)
-		r.granted, r.commits = p.Writes, p.Commits
+		r.granted = p.Writes
+		r.commits = p.Commits
 		return err
 	})
 }
@@ -172,7 +180,8 @@ type given struct {
 }
 
 func (c *compiler) given(o *plan.Given) stage {
-	args, out := c.arguments(&o.Clause.Arguments), slots(o.Clause.Out)
+	args := c.arguments(&o.Clause.Arguments)
+	out := slots(o.Clause.Out)
 	return func(next operator, _ *pipe) operator { return &given{through{next}, args, out} }
 }
 

@@ -33,7 +33,8 @@ type entrance struct {
 }
 
 func (o *entrance) push(r *run) error {
-	before, began := r.current, time.Now()
+	before := r.current
+	began := time.Now()
 	r.current = o.place
 	err := o.operator.push(r)
 	r.returnTo(before, time.Since(began))
@@ -41,7 +42,8 @@ func (o *entrance) push(r *run) error {
 }
 
 func (o *entrance) finish(r *run) error {
-	before, began := r.current, time.Now()
+	before := r.current
+	began := time.Now()
 	r.current = o.place
 	err := o.operator.finish(r)
 	r.returnTo(before, time.Since(began))

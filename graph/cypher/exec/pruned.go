@@ -55,7 +55,8 @@ func (o *prunedExpand) push(r *run) error {
 		}
 		return false, o.search(r, at)
 	})
-	if o.speculative = false; errors.Is(err, errUndecided) {
+	o.speculative = false
+	if errors.Is(err, errUndecided) {
 		return o.every(r, o.unlisted, false, o.next) // a bound would leave an anchor in the middle of a layer
 	}
 	return unlessFound(err)
@@ -124,7 +125,8 @@ func (o *prunedExpand) trace(t *pathTree, c cycle) []graph.RelationshipID {
 		return nil
 	}
 	o.rest = t.toRoot(o.rest[:0], c.from)
-	if slices.Reverse(o.rest); c.length > 0 {
+	slices.Reverse(o.rest)
+	if c.length > 0 {
 		o.rest = t.toRoot(append(o.rest, c.over), c.to)
 	}
 	return o.rest
@@ -139,7 +141,8 @@ func (o *prunedExpand) emit(r *run, end graph.NodeID, rest []graph.RelationshipI
 			return err
 		}
 	}
-	if r.row[o.to] = value.Node(end); !o.unlisted {
+	r.row[o.to] = value.Node(end)
+	if !o.unlisted {
 		o.list(r, rest)
 	}
 	if err := r.pass(o.next); err != nil || !o.into {

@@ -25,7 +25,8 @@ func (r *run) recovers(err error, before charges) bool {
 	if _, own := errors.AsType[*ast.Error](err); limited && limit.Limit == "time" || !limited && !own {
 		return false
 	}
-	r.memory, r.built = before.memory, before.built
+	r.memory = before.memory
+	r.built = before.built
 	return true
 }
 

@@ -42,9 +42,11 @@ func (r runCaches) recurringProperty(place int, id graph.NodeID, key graph.Prope
 	}
 	v := r.nodes.Property(id, key)
 	if _, isNumber := v.Number(); isNumber {
-		known.idPlusOne, known.number = id+1, v
+		known.idPlusOne = id + 1
+		known.number = v
 	}
-	if t.misses++; t.misses == readsOnTrial*3/4 && c.uses < readsBeforeTable+readsOnTrial {
+	t.misses++
+	if t.misses == readsOnTrial*3/4 && c.uses < readsBeforeTable+readsOnTrial {
 		c.numbers = nil
 		r.shrink(c, recurringBytes)
 	}

@@ -45,7 +45,8 @@ func (x *repetition) open(allows func(r *run) (bool, error)) *repeater {
 }
 
 func (o *repeater) each(r *run, at graph.NodeID, visit func([]graph.RelationshipID, graph.NodeID) error) error {
-	r.row[o.from], o.visit = value.Node(at), visit
+	r.row[o.from] = value.Node(at)
+	o.visit = visit
 	return r.pass(o.first)
 }
 
@@ -89,7 +90,9 @@ type repeat struct {
 }
 
 func (c *compiler) repeat(o *plan.Repeat) stage {
-	forward, others, tests := c.repetition(o.Body), c.expansion(&o.Expand).unique, c.elementTests(o.Search.Elements)
+	forward := c.repetition(o.Body)
+	others := c.expansion(&o.Expand).unique
+	tests := c.elementTests(o.Search.Elements)
 	var backward *repetition
 	if o.Pruned {
 		backward = c.repetition(o.Backward)
@@ -154,7 +157,8 @@ func (o *repeat) target() (nodes []graph.NodeID, known bool, err error) {
 
 // replay puts the repetitions of a matched quantified path into the row, one after another, as long as visit returns true.
 func replay(r *run, of *bind.Relationship, visit func(r *run) (bool, error)) (bool, error) {
-	path, steps := pathValue(r, []int{of.Left.Symbol.Slot}, []int{of.Symbol.Slot}).Path(), of.Body.Relationships
+	path := pathValue(r, []int{of.Left.Symbol.Slot}, []int{of.Symbol.Slot}).Path()
+	steps := of.Body.Relationships
 	for at := 0; at < len(path.Relationships); {
 		for _, step := range steps {
 			r.row[step.Left.Symbol.Slot], r.row[step.Right.Symbol.Slot] = value.Node(path.Nodes[at]), value.Node(path.Nodes[at+1])

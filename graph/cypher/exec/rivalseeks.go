@@ -15,7 +15,8 @@ func (c *compiler) rivalSeeks(o *plan.IndexScan) stage {
 	}
 	return func(next operator, _ *pipe) operator {
 		return &pushFunc{through{next}, func(r *run) error {
-			best, least := indexScan{through{next}, seeks[0]}, math.Inf(1)
+			best := indexScan{through{next}, seeks[0]}
+			least := math.Inf(1)
 			for _, seek := range seeks {
 				if index, ok := seek.find(r); ok && entriesPerValue(index) < least {
 					best.shared, least = seek, entriesPerValue(index)

@@ -211,11 +211,19 @@ func newRun(ctx context.Context, p *program, g *graph.Graph, d *graph.Draft, in 
 
 // begin prepares a zero run.
 func (r *run) begin(ctx context.Context, p *program, g *graph.Graph, d *graph.Draft, in *Inputs) error {
-	r.ctx, r.done, r.program, r.draft, r.nodes = ctx, ctx.Done(), p, d, graph.NewNodeReader(g)
-	r.inputs, r.seed, r.row = in, in.Seed, make([]value.Value, p.width)
+	r.ctx = ctx
+	r.done = ctx.Done()
+	r.program = p
+	r.draft = d
+	r.nodes = graph.NewNodeReader(g)
+	r.inputs = in
+	r.seed = in.Seed
+	r.row = make([]value.Value, p.width)
 	tokens := make([]int64, len(p.keys)+len(p.labels)+len(p.types))
-	r.keys, tokens = tokens[:len(p.keys)], tokens[len(p.keys):]
-	r.labels, r.types = tokens[:len(p.labels)], tokens[len(p.labels):]
+	r.keys = tokens[:len(p.keys)]
+	tokens = tokens[len(p.keys):]
+	r.labels = tokens[:len(p.labels)]
+	r.types = tokens[len(p.labels):]
 	r.forgetNames()
 	if p.profile != nil {
 		r.counts = make([]measure, len(p.profile)+1)
@@ -323,7 +331,8 @@ func (r *run) hold(bytes int64) error {
 func (r *run) tryHold(bytes int64) bool { return r.checkMemory(4*bytes) == nil && r.hold(bytes) == nil }
 
 func (r *run) release(bytes int64) {
-	if r.memory -= bytes; r.memory < 0 {
+	r.memory -= bytes
+	if r.memory < 0 {
 		r.auditNegative()
 	}
 }
@@ -355,7 +364,8 @@ const bytesPerStep = 512
 // Charge implements fn.Budget. The bytes count until the end of the expression that uses them, or as long as its value
 // is in the row.
 func (r *run) Charge(bytes int64) error {
-	r.built, r.made = r.built+bytes, r.made+bytes
+	r.built += bytes
+	r.made += bytes
 	if err := r.checkMemory(0); err != nil {
 		return err
 	}

@@ -61,7 +61,8 @@ func isStart(g *graph.Graph, s plan.Start, id graph.NodeID) bool {
 }
 
 func (c *compiler) labelScan(o *plan.LabelScan) stage {
-	label, slot := c.label(o.Label), o.Node.Symbol.Slot
+	label := c.label(o.Label)
+	slot := o.Node.Symbol.Slot
 	open := func(r *run) (graph.NodeCursor, error) { return labelled(r, label), nil }
 	if o.Sought == nil {
 		if ahead := lookAheadFor(c, slot); ahead.equal != nil {
@@ -160,7 +161,9 @@ func (c *compiler) nodeFilter(o *plan.NodeFilter) condition {
 }
 
 func (c *compiler) propertyFilter(o *plan.PropertyFilter) condition {
-	slot, key, e := o.Symbol.Slot, c.key(o.Test.Key), c.expr(o.Test.Value)
+	slot := o.Symbol.Slot
+	key := c.key(o.Test.Key)
+	e := c.expr(o.Test.Value)
 	lacks := func(r *run) (bool, error) {
 		if v := r.row[slot]; r.program.deletes && isDeleted(r.graph(), v) {
 			return false, convertError(o.Test.Value, fn.Deleted(v))

@@ -151,7 +151,9 @@ func (s *groupScan) scanNodes(cursor graph.NodeCursor, types []graph.Type) (err 
 }
 
 func (s *groupScan) scanRelationships(cursor graph.RelationshipCursor) (err error) {
-	g, direction := s.graph.Untracked(), s.planned.Direction // a transaction has read the scan, and a relationship keeps its nodes
+	// a transaction has read the scan, and a relationship keeps its nodes
+	g := s.graph.Untracked()
+	direction := s.planned.Direction
 	for id, ok := cursor.Next(); ok && err == nil; id, ok = cursor.Next() {
 		found, _ := g.Relationship(id)
 		if direction != graph.Incoming {
@@ -192,7 +194,8 @@ func (s *groupScan) add(m scannedMatch, t graph.Type) error {
 	if s.ungrouped {
 		return s.pass(m, 1)
 	}
-	if s.seen++; s.seen%matchesPerStep == 0 {
+	s.seen++
+	if s.seen%matchesPerStep == 0 {
 		if err := s.run.steps(matchesPerStep / edgesPerSearch); err != nil {
 			return err
 		}
@@ -324,14 +327,16 @@ func (s *groupScan) labelSetOf(node graph.NodeID) uint32 {
 }
 
 func (s *groupScan) readLabelSet(node graph.NodeID) uint32 {
-	l, number := &s.labelSets, uint32(1)
+	l := &s.labelSets
+	number := uint32(1)
 	l.labels = s.graph.NodeLabels(node, l.labels[:0])
 	if len(l.labels) == 1 {
 		number = 2 + uint32(l.labels[0])
 	} else if len(l.labels) > 1 {
 		number = s.numberOfSeveral()
 	}
-	if l.read++; l.read&(l.read-1) == 0 && l.byNode == nil && s.planned.Relationship != nil {
+	l.read++
+	if l.read&(l.read-1) == 0 && l.byNode == nil && s.planned.Relationship != nil {
 		ids := s.graph.Untracked().Meta().NextNode
 		if ids <= l.read*idsPerQuestion && s.run.caching().hasRoomFor(s.cache, 4*int64(ids)) && s.run.caching().enlarge(s.cache, 4*int64(ids)) {
 			l.byNode = make([]uint32, ids)

@@ -99,7 +99,8 @@ func (o *selectPaths) findTargets() (nodes []graph.NodeID, few bool, err error) 
 		if ok, err := o.checks[last](r); !ok || err != nil {
 			return err
 		}
-		if nodes = append(nodes, r.row[slot].NodeID()); len(nodes) > fewTargets {
+		nodes = append(nodes, r.row[slot].NodeID())
+		if len(nodes) > fewTargets {
 			return p
 		}
 		return nil
@@ -125,7 +126,9 @@ func (o *selectPaths) offer(path []trail.Move) (bool, error) {
 		if !node.IsNull() && !isNode(*node, at) { // the variable occurs twice
 			return false, nil
 		}
-		*node, *over, path = value.Node(at), value.List(relationshipsOf(path[:n], o.plan.Reversed)), path[n:]
+		*node = value.Node(at)
+		*over = value.List(relationshipsOf(path[:n], o.plan.Reversed))
+		path = path[n:]
 		if !leg.Relationship.Variable {
 			*over = over.List()[0]
 		}

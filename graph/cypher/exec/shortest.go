@@ -55,12 +55,15 @@ func (o *shortest) push(r *run) error {
 	if !o.into {
 		return o.spread(r, r.row[o.from].NodeID())
 	}
-	from, to, least := r.row[o.from].NodeID(), r.row[o.to].NodeID(), 0
+	from := r.row[o.from].NodeID()
+	to := r.row[o.to].NodeID()
+	least := 0
 	emit := func(rest []graph.RelationshipID) error {
 		least = len(rest)
 		return o.emit(r, rest)
 	}
-	if o.accepted = false; from == to && o.min > 0 {
+	o.accepted = false
+	if from == to && o.min > 0 {
 		if !o.selected {
 			return nil
 		}
@@ -115,7 +118,8 @@ func (o *shortest) longer(r *run, from, to graph.NodeID, length int64) error {
 			if !reachable || depth < length && depth+distance <= length {
 				return reachable, nil
 			}
-			if more = true; depth+distance > length {
+			more = true
+			if depth+distance > length {
 				return false, nil
 			}
 			return false, o.emit(r, nil)
@@ -126,7 +130,8 @@ func (o *shortest) longer(r *run, from, to graph.NodeID, length int64) error {
 
 // emit passes a path on if it meets the conditions.
 func (o *shortest) emit(r *run, rest []graph.RelationshipID) error {
-	if o.list(r, rest); o.single {
+	o.list(r, rest)
+	if o.single {
 		r.row[o.rel] = r.row[o.rel].List()[0]
 	}
 	if o.named >= 0 {

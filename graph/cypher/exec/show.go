@@ -20,7 +20,8 @@ type listing struct {
 }
 
 func (c *compiler) show(o *plan.Show) stage {
-	names, guarded := c.optionalExpr(o.Clause.Names), o.Clause.Listing.Schema && !c.query.ReadsSchema
+	names := c.optionalExpr(o.Clause.Names)
+	guarded := o.Clause.Listing.Schema && !c.query.ReadsSchema
 	return func(next operator, _ *pipe) operator { return &listing{through{next}, o.Clause, names, guarded} }
 }
 

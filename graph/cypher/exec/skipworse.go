@@ -21,7 +21,8 @@ type skipWorse struct {
 }
 
 func (c *compiler) skipWorse(o *plan.SkipWorse) stage {
-	label, key := c.label(o.Scan.Label), c.key(o.Key)
+	label := c.label(o.Scan.Label)
+	key := c.key(o.Key)
 	return func(next operator, p *pipe) operator {
 		return &skipWorse{through{next}, p.sorted, label, key, o.Scan.Node.Symbol.Slot, o.Descending}
 	}
@@ -77,7 +78,8 @@ func (o *skipWorse) bandEnds(r *run, s keyColumn) (ends []value.Value, err error
 		return nil, err
 	}
 	every := 1 + int(r.graph().LabelCount(s.label)/sampledKeys)
-	sample, row := make([]value.Value, 0, sampledKeys), 0
+	sample := make([]value.Value, 0, sampledKeys)
+	row := 0
 	for segments := r.graph().Segments(s.label); segments.Next(); row -= segments.Rows() {
 		cells, err := s.column.Cells(&segments, r.step)
 		if err != nil {
@@ -89,7 +91,8 @@ func (o *skipWorse) bandEnds(r *run, s keyColumn) (ends []value.Value, err error
 			}
 		}
 	}
-	if slices.SortFunc(sample, value.Compare); o.descending {
+	slices.SortFunc(sample, value.Compare)
+	if o.descending {
 		slices.Reverse(sample)
 	}
 	for rank := 2 + o.into.most*3/2/int64(every); rank < int64(len(sample)/2); rank *= bandGrowth {

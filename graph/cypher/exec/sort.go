@@ -122,7 +122,8 @@ func (o *sorted) keep(r *run) error {
 	own, nested := o.sizes.add(r, row)
 	size := sortedRowOverhead + own + nested
 	o.rows = value.Append(o.rows, row)
-	o.held, o.nested = o.held+size, o.nested+nested
+	o.held += size
+	o.nested += nested
 	if err := r.hold(size); err != nil {
 		return err
 	}
@@ -201,6 +202,10 @@ func (o *sorted) finish(r *run) error {
 		}
 	}
 	r.release(o.held)
-	o.rows, o.held, o.nested, o.sizes, o.full = nil, 0, 0, holdings{}, false
+	o.rows = nil
+	o.held = 0
+	o.nested = 0
+	o.sizes = holdings{}
+	o.full = false
 	return o.next.finish(r)
 }

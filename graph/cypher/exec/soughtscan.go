@@ -29,7 +29,9 @@ func (o *soughtScan) push(r *run) error {
 		return nil
 	}
 	g := r.graph().Look(label, key, span)
-	cursor, nodes := g.NodesWithLabel(label), graph.NewNodeReader(g) // a version is not written while it is scanned
+	// a version is not written while it is scanned
+	cursor := g.NodesWithLabel(label)
+	nodes := graph.NewNodeReader(g)
 	for id, ok := cursor.Next(); ok; id, ok = cursor.Next() {
 		if err := r.visit(); err != nil {
 			return err
@@ -67,7 +69,9 @@ func (x *indexing) span(r *run) (graph.Span, bool) {
 // since one can become a match without entering the part that is scanned.
 func (c *compiler) seekIfComplete(o *plan.IndexScan) stage {
 	sought := &plan.IndexScan{Node: o.Node, Over: o.Over, Keys: o.Keys[:1], Equal: o.Equal[:1]}
-	whole, first, scan := c.indexing(o), c.indexing(sought), c.labelScan(&plan.LabelScan{Node: o.Node, Label: o.Over, Sought: sought})
+	whole := c.indexing(o)
+	first := c.indexing(sought)
+	scan := c.labelScan(&plan.LabelScan{Node: o.Node, Label: o.Over, Sought: sought})
 	return func(next operator, p *pipe) operator {
 		seek := &indexScan{through{next}, whole}
 		return &pushFunc{through{next}, func(r *run) error {

@@ -13,7 +13,8 @@ import (
 // change while the query runs.
 func (c *compiler) switches() (list []eval) {
 	for _, s := range c.plan.Switches {
-		whole, operands := c.expr(s.Expr), []eval(nil)
+		whole := c.expr(s.Expr)
+		operands := []eval(nil)
 		ast.WalkExpr(s.Expr, func(e ast.Expr) bool {
 			switch e.(type) {
 			case *ast.Parameter, *ast.Property:
@@ -43,7 +44,8 @@ func (p *program) settings(ctx context.Context, g *graph.Graph, in *Inputs) (lis
 	}
 	for i, e := range p.switches {
 		v, err := e(r)
-		if r.built = 0; err != nil && !r.recovers(err, charges{}) {
+		r.built = 0
+		if err != nil && !r.recovers(err, charges{}) {
 			return nil, err
 		}
 		if setting, usable := p.plan.Switches[i].Set(v); usable && err == nil {
@@ -59,9 +61,11 @@ func (c *compiler) choose(o *plan.Choose) stage {
 	for _, e := range o.Guards {
 		guards = append(guards, c.condition(e))
 	}
-	scanning, seeking := c.pipeline(plan.Pipeline{o.Scan}), c.pipeline(plan.Pipeline{o.Seek})
+	scanning := c.pipeline(plan.Pipeline{o.Scan})
+	seeking := c.pipeline(plan.Pipeline{o.Seek})
 	return func(next operator, p *pipe) operator {
-		scan, seek := scanning.open(next, p), seeking.open(next, p)
+		scan := scanning.open(next, p)
+		seek := seeking.open(next, p)
 		return &pushFunc{through{next}, func(r *run) error {
 			for _, guard := range guards {
 				before := r.charges()

@@ -76,7 +76,8 @@ func (c *compiler) batches(o *plan.CallSubquery) stage {
 	shared.after, shared.later = slots(added), c.liveness().After(o, o.Clause.Live)
 	shared.before = slices.DeleteFunc(c.liveness().Before(o, o.Clause.Live), func(slot int) bool { return slices.Contains(shared.after, slot) })
 	if t.Rows != nil {
-		shared.rows, shared.at = c.expr(t.Rows), t.Rows
+		shared.rows = c.expr(t.Rows)
+		shared.at = t.Rows
 	}
 	return func(next operator, p *pipe) operator {
 		return &batches{next: next, pipe: p, shared: shared, rows: buffer{slots: shared.before}, waiting: buffer{slots: shared.later}}
@@ -114,7 +115,8 @@ func (o *batches) setSize(r *run) error {
 	if o.size > 0 {
 		return nil
 	}
-	if o.size = defaultBatchRows; o.shared.rows == nil {
+	o.size = defaultBatchRows
+	if o.shared.rows == nil {
 		return nil
 	}
 	v, err := o.shared.rows(r)
@@ -236,8 +238,11 @@ func (b *batch) write(d *graph.Draft) error {
 		}
 		return nil
 	})
-	if b.err = err; err == nil {
-		b.stats, b.seed, b.warningCauses = r.stats, r.seed, r.warningCauses
+	b.err = err
+	if err == nil {
+		b.stats = r.stats
+		b.seed = r.seed
+		b.warningCauses = r.warningCauses
 	}
 	return err
 }
@@ -252,8 +257,12 @@ func (r *run) fill(d *graph.Draft, at ast.Node, write func(inner *run) error) (*
 	defer d.SetReserver(d.SetReserver(inner))
 	outer := d.OnLongWork(inner.checkpoint)
 	defer func() { d.OnLongWork(outer) }()
-	inner.seed, inner.rows, inner.counts, inner.current = r.seed, r.rows, r.counts, r.current
-	inner.memory, inner.depth = r.memory+r.inRow+r.built, r.depth
+	inner.seed = r.seed
+	inner.rows = r.rows
+	inner.counts = r.counts
+	inner.current = r.current
+	inner.memory = r.memory + r.inRow + r.built
+	inner.depth = r.depth
 	inner.fn.Absorbed = r.fn.Absorbed
 	defer func() { r.fn.Absorbed = inner.fn.Absorbed }()
 	if err = write(inner); err == nil {

@@ -19,7 +19,8 @@ type typedIndexScan struct {
 }
 
 func (c *compiler) typedIndexScan(o *plan.TypedIndexScan) stage {
-	x, args := c.indexing(o.Scan), c.exprs(o.Args)
+	x := c.indexing(o.Scan)
+	args := c.exprs(o.Args)
 	return func(next operator, _ *pipe) operator { return &typedIndexScan{indexScan{through{next}, x}, o, args} }
 }
 

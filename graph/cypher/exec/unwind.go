@@ -19,7 +19,8 @@ type unwind struct {
 }
 
 func (c *compiler) unwind(o *plan.Unwind) stage {
-	list, slot := c.expr(o.Clause.List), o.Clause.Out.Slot
+	list := c.expr(o.Clause.List)
+	slot := o.Clause.Out.Slot
 	var bounds []eval
 	if call, ok := o.Clause.List.(*ast.FunctionCall); ok && strings.EqualFold(call.FullName(), "range") {
 		bounds = c.rangeBounds(call.Args)

@@ -46,7 +46,8 @@ func (c *compiler) updaters(items []bind.Write) (groups updaters) {
 		if begins {
 			groups = append(groups, updater{})
 		}
-		u, alone := &groups[len(groups)-1], begins && (i == len(items)-1 || items[i+1].SeesEarlier)
+		u := &groups[len(groups)-1]
+		alone := begins && (i == len(items)-1 || items[i+1].SeesEarlier)
 		u.writes = append(u.writes, write{item, c.expr(item.Target), c.optionalExpr(item.KeyValue), c.writtenLabels(item.Labels), c.optionalExpr(item.Value), alone, !c.inPlace()})
 		u.searches = u.searches || searches(item.Target) || searches(item.Value) || searches(item.KeyValue) || labelsSearch(item.Labels)
 	}
@@ -92,7 +93,8 @@ func (groups updaters) apply(r *run) error {
 // apply runs a group, whose items do not see what the others write: `SET n.x = n.y, n.y = n.x` swaps the properties.
 func (u *updater) apply(r *run) error {
 	r.seeWrites(u.searches)
-	r.postponed, r.assigned = r.postponed[:0], r.assigned[:0]
+	r.postponed = r.postponed[:0]
+	r.assigned = r.assigned[:0]
 	if err := u.write(r); err != nil {
 		return err
 	}
@@ -310,7 +312,8 @@ type update struct {
 }
 
 func (c *compiler) update(o *plan.Update) stage {
-	u, w := c.updaters(o.Clause.Writes), c.waiting(o, o.Clause.Live, o.Last)
+	u := c.updaters(o.Clause.Writes)
+	w := c.waiting(o, o.Clause.Live, o.Last)
 	return func(next operator, p *pipe) operator { return &update{newBarrier(next, p, w), u} }
 }
 

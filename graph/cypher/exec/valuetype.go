@@ -58,7 +58,8 @@ func isOf(r *run, v value.Value, t *ast.ValueType) (bool, error) {
 		if err := r.step(); err != nil {
 			return false, err
 		}
-		has, err := storable.Has(item.Kind()), error(nil)
+		has := storable.Has(item.Kind())
+		err := error(nil)
 		if t.Name == ast.TypeList {
 			has, err = hasType(r, item, t.Items)
 		}

@@ -99,7 +99,8 @@ func (o *takeList) push(r *run) error {
 	for i := range items {
 		item, before := items[i], items[:i]
 		if o.reversed {
-			item, before = items[len(items)-1-i], items[len(items)-i:]
+			item = items[len(items)-1-i]
+			before = items[len(items)-i:]
 		}
 		if item.Kind() != value.KindRelationship {
 			return nil

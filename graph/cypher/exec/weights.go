@@ -33,7 +33,8 @@ func (o *aggregate) addWeighted(r *run, c *call, state fn.Accumulator, weight pl
 	case plan.WeightCount:
 		before := r.built
 		v, err := c.args[0](r)
-		if r.built = before; err != nil || v.IsNull() {
+		r.built = before
+		if err != nil || v.IsNull() {
 			return err
 		}
 	}

@@ -131,7 +131,8 @@ func (b *Bulk) AddIntegers(groups []int32, rows []uint16, numbers []int64) error
 		if err := b.add(groups[i], value.Int(numbers[rows[i]])); err != nil {
 			return err
 		}
-		groups, rows = groups[i+1:], rows[i+1:]
+		groups = groups[i+1:]
+		rows = rows[i+1:]
 	}
 }
 

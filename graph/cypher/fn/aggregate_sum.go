@@ -119,7 +119,8 @@ func (a *average) durationMean() (value.Value, error) {
 		return value.Null, arithmetic("avg", err)
 	}
 	d := mean.Duration()
-	d.Days, d.Seconds = d.Days+d.Seconds/value.SecondsPerDay, d.Seconds%value.SecondsPerDay
+	d.Days += d.Seconds / value.SecondsPerDay
+	d.Seconds = d.Seconds % value.SecondsPerDay
 	return value.DurationOf(d), nil
 }
 

@@ -71,7 +71,8 @@ func (c *Context) pathElements(p *value.Path) (value.Value, error) {
 	}
 	elements := make([]value.Value, size)
 	for i := range elements {
-		if elements[i] = value.Node(p.Nodes[i/2]); i%2 == 1 {
+		elements[i] = value.Node(p.Nodes[i/2])
+		if i%2 == 1 {
 			elements[i] = value.Relationship(p.Relationships[i/2])
 		}
 	}

@@ -14,7 +14,8 @@ func BoxesBetween(low, high value.Point) []Box {
 	if !isGeographic(low.SRID) || !(low.X > high.X) {
 		return []Box{{low, high}}
 	}
-	east, west := Box{low, high}, Box{low, high}
+	east := Box{low, high}
+	west := Box{low, high}
 	east.High.X, west.Low.X = math.Inf(1), math.Inf(-1)
 	return []Box{west, east}
 }
@@ -24,7 +25,8 @@ const slack = 1 + 1e-6
 
 // BoxesAround returns disjoint boxes with all points up to a distance from a centre.
 func BoxesAround(centre value.Point, distance float64) []Box {
-	endless, reach := math.Inf(1), distance*slack
+	endless := math.Inf(1)
+	reach := distance * slack
 	box := func(west, east, height float64) Box {
 		return Box{value.Point{SRID: centre.SRID, X: west, Y: centre.Y - height}, value.Point{SRID: centre.SRID, X: east, Y: centre.Y + height}}
 	}

@@ -29,7 +29,8 @@ func (b *TextBuilder) reserve(more int) bool {
 	if b.err != nil || size <= b.reserved {
 		return b.err == nil
 	}
-	if b.err = value.CheckText(size); b.err != nil {
+	b.err = value.CheckText(size)
+	if b.err != nil {
 		return false
 	}
 	size = min(size+min(size, reserveStep), value.MaxTextBytes)

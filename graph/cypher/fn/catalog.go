@@ -10,7 +10,8 @@ const listedNameBytes, definitionBytes = 48, 768
 
 // Indexes is Graph.Indexes.
 func (c *Context) Indexes() []graph.IndexDefinition {
-	list, names := c.Graph.Schema().Indexes(), 0
+	list := c.Graph.Schema().Indexes()
+	names := 0
 	for i := range list {
 		names += len(list[i].LabelsOrTypes) + len(list[i].Properties)
 	}
@@ -20,7 +21,8 @@ func (c *Context) Indexes() []graph.IndexDefinition {
 
 // Constraints is Graph.Constraints.
 func (c *Context) Constraints() []graph.ConstraintDefinition {
-	list, names := c.Graph.Schema().Constraints(), 0
+	list := c.Graph.Schema().Constraints()
+	names := 0
 	for i := range list {
 		names += len(list[i].Properties)
 	}

@@ -7,7 +7,9 @@ import (
 )
 
 func collFunctions() []*Function {
-	list, index, item := Param{"list", List}, Param{"index", Integer}, Param{"value", Any}
+	list := Param{"list", List}
+	index := Param{"index", Integer}
+	item := Param{"value", Any}
 	return []*Function{
 		define("coll.distinct", List, params(list), distinctItems),
 		define("coll.flatten", List, params(list, Param{"depth", Integer}), flattenItems, optional(1)),
@@ -31,13 +33,15 @@ func distinctItems(c *Context, args []value.Value) (value.Value, error) {
 	for i, item := range args[0].List() {
 		err := c.read(i, item)
 		if err == nil && !paid {
-			paid, err = true, c.Charge(itemBytes)
+			paid = true
+			err = c.Charge(itemBytes)
 		}
 		if err != nil {
 			return value.Null, err
 		}
 		if seen.add(item) {
-			out, paid = value.Append(out, item), false
+			out = value.Append(out, item)
+			paid = false
 		}
 	}
 	return value.List(out), nil
@@ -85,7 +89,8 @@ func insertItem(c *Context, args []value.Value) (value.Value, error) {
 	if args[0].IsNull() || args[1].IsNull() {
 		return value.Null, nil
 	}
-	items, at := args[0].List(), args[1].Int()
+	items := args[0].List()
+	at := args[1].Int()
 	if at < 0 || at > int64(len(items)) {
 		return value.Null, outOfRange("the index of coll.insert() must be from 0 to %d, found %d", len(items), at)
 	}
@@ -101,7 +106,8 @@ func insertItem(c *Context, args []value.Value) (value.Value, error) {
 }
 
 func removeItem(c *Context, args []value.Value) (value.Value, error) {
-	items, at := args[0].List(), args[1].Int()
+	items := args[0].List()
+	at := args[1].Int()
 	if at < 0 || at >= int64(len(items)) {
 		return value.Null, outOfRange("coll.remove() finds no index %d in a list of %d items", at, len(items))
 	}

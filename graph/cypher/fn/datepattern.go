@@ -193,7 +193,8 @@ func (f *fields) mergeClock() error {
 	}
 	if n := f.values[milliOfDay]; f.given[milliOfDay] {
 		agree = agree && setSeconds(n/1000)
-		f.values[nanosecond], f.given[nanosecond] = n%1000*1_000_000+f.values[nanosecond]%1_000_000, true
+		f.values[nanosecond] = n%1000*1_000_000 + f.values[nanosecond]%1_000_000
+		f.given[nanosecond] = true
 	}
 	if !agree {
 		return errConflict

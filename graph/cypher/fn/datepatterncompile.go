@@ -26,10 +26,12 @@ func tokenize(pattern, special string) (tokens []token, err error) {
 		return nil, fmt.Errorf("a pattern can have at most %d bytes", maxDatePatternBytes)
 	}
 	for pattern != "" {
-		t, length := token{literal: pattern[:1]}, 1
+		t := token{literal: pattern[:1]}
+		length := 1
 		switch c := pattern[0]; {
 		case c == '\'':
-			if t.literal, length = quoted(pattern); length < 0 {
+			t.literal, length = quoted(pattern)
+			if length < 0 {
 				return nil, fmt.Errorf("the pattern has a quote without an end")
 			}
 		case c|0x20 >= 'a' && c|0x20 <= 'z':
@@ -38,7 +40,8 @@ func tokenize(pattern, special string) (tokens []token, err error) {
 		case strings.IndexByte(special, c) >= 0:
 			t = token{letter: c, count: 1}
 		}
-		tokens, pattern = append(tokens, t), pattern[length:]
+		tokens = append(tokens, t)
+		pattern = pattern[length:]
 	}
 	return tokens, nil
 }
@@ -131,19 +134,22 @@ func compile(pattern string) (elements []element, err error) {
 		}
 		switch t.letter {
 		case 'p':
-			if width = t.count; i+1 == len(tokens) || tokens[i+1].letter|0x20 < 'a' || tokens[i+1].letter|0x20 > 'z' {
+			width = t.count
+			if i+1 == len(tokens) || tokens[i+1].letter|0x20 < 'a' || tokens[i+1].letter|0x20 > 'z' {
 				return nil, fmt.Errorf("p in a pattern must be followed by the letter that it pads")
 			}
 			continue
 		case '[':
 			open++
 		case ']':
-			if open--; open < 0 {
+			open--
+			if open < 0 {
 				return nil, fmt.Errorf("the pattern has ] without [")
 			}
 		}
 		e := element{token: t, width: width}
-		switch e.least, e.most, e.signs = t.digits(); {
+		e.least, e.most, e.signs = t.digits()
+		switch {
 		case e.most == 0 || width > 0:
 			leading = -1
 		case leading >= 0 && e.least == e.most && e.signs == noSign:
@@ -151,7 +157,8 @@ func compile(pattern string) (elements []element, err error) {
 		default:
 			leading = len(elements)
 		}
-		elements, width = append(elements, e), 0
+		elements = append(elements, e)
+		width = 0
 	}
 	for range open {
 		elements = append(elements, element{token: token{letter: ']', count: 1}})

@@ -30,7 +30,8 @@ func parseDuration(text, pattern string) (value.Value, error) {
 	}
 	s := scanner{rest: text}
 	sum := value.DurationOf(value.Duration{})
-	seen, negative := map[string]bool{}, false
+	seen := map[string]bool{}
+	negative := false
 	for _, t := range tokens {
 		unit, isUnit := unitOfLetter[t.letter]
 		switch {
@@ -79,7 +80,8 @@ func (s *scanner) amount(isFraction bool) (n int64, ok bool) {
 	if err != nil {
 		return 0, false
 	}
-	if s.rest = s.rest[length:]; isFraction {
+	s.rest = s.rest[length:]
+	if isFraction {
 		n = asNanoseconds(n, length)
 	}
 	return n, true

@@ -58,7 +58,8 @@ func (f *fields) set(which field, n int64) bool {
 	if f.given[which] && f.values[which] != n {
 		return false
 	}
-	f.values[which], f.given[which] = n, true
+	f.values[which] = n
+	f.given[which] = true
 	return true
 }
 
@@ -105,7 +106,8 @@ func (s *scanner) all(elements []element) bool {
 		case len(sections) == 0:
 			return false
 		default:
-			*s, sections = sections[len(sections)-1], sections[:len(sections)-1]
+			*s = sections[len(sections)-1]
+			sections = sections[:len(sections)-1]
 			i = endOfSection(elements, i)
 		}
 	}
@@ -115,7 +117,8 @@ func (s *scanner) all(elements []element) bool {
 // endOfSection returns the position of the bracket that closes the section around an element.
 func endOfSection(elements []element, i int) int {
 	for depth := 1; depth > 0; {
-		switch i++; elements[i].letter {
+		i++
+		switch elements[i].letter {
 		case '[':
 			depth++
 		case ']':
@@ -133,7 +136,8 @@ func (s *scanner) padded(e *element) bool {
 		return false
 	}
 	after := s.rest[e.width:]
-	if s.rest = strings.TrimLeft(s.rest[:e.width], " "); !s.one(e) || s.rest != "" {
+	s.rest = strings.TrimLeft(s.rest[:e.width], " ")
+	if !s.one(e) || s.rest != "" {
 		return false
 	}
 	s.rest = after

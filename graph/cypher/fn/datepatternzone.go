@@ -48,7 +48,8 @@ func (s *scanner) zoneName(abbreviated bool) bool {
 			continue
 		}
 		if seconds, ok := trial.signedOffset(":", 2, 3); ok {
-			s.rest, s.zone = trial.rest, namedZone{fixed: true, offset: seconds}
+			s.rest = trial.rest
+			s.zone = namedZone{fixed: true, offset: seconds}
 			return true
 		}
 	}
@@ -126,7 +127,8 @@ func (s *scanner) offsetParts(hourDigits int, separator string, least, most int)
 		if err != nil || n > 59 {
 			break
 		}
-		seconds, s.rest = seconds+n*[...]int64{3600, 60, 1}[parts], rest[digits:]
+		seconds += n * [...]int64{3600, 60, 1}[parts]
+		s.rest = rest[digits:]
 		parts++
 	}
 	return sign * seconds, parts >= least && seconds <= maxOffset

@@ -49,7 +49,9 @@ func dot(a, b []float32) (sum float32) {
 }
 
 func cosineDistance(a, b []float32) float64 {
-	ab, aa, bb := float32(0), float32(0), float32(0)
+	ab := float32(0)
+	aa := float32(0)
+	bb := float32(0)
 	for i, x := range a {
 		y := b[i]
 		ab += float32(x * y)
@@ -87,7 +89,8 @@ func metricNamed(function, name string, norm bool) (metric, error) {
 }
 
 func vectorDistance(c *Context, args []value.Value) (value.Value, error) {
-	a, b := args[0].Vector(), args[1].Vector()
+	a := args[0].Vector()
+	b := args[1].Vector()
 	m, err := metricNamed("vector_distance", args[2].Str(), false)
 	if err != nil {
 		return value.Null, err

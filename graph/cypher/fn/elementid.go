@@ -43,7 +43,8 @@ func (f IDForm) Other() IDForm { return 1 - f }
 
 // ParseElementID reads an element id of either form. The kind is KindNull for any other text.
 func ParseElementID(text string) (kind value.Kind, id uint64) {
-	if kind, id = ShortIDs.Parse(text); kind == value.KindNull {
+	kind, id = ShortIDs.Parse(text)
+	if kind == value.KindNull {
 		return Neo4jIDs.Parse(text)
 	}
 	return kind, id

@@ -26,9 +26,11 @@ func (k *regexCache[T]) get(c *Context, expression string, compile func(string, 
 		return nil, err
 	}
 	if k.kept == nil || k.bytes > maxKeptRegexBytes {
-		k.kept, k.bytes = map[string]*T{}, 0
+		k.kept = map[string]*T{}
+		k.bytes = 0
 	}
-	k.kept[expression], k.bytes = made, k.bytes+size
+	k.kept[expression] = made
+	k.bytes += size
 	return made, nil
 }
 

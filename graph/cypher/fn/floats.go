@@ -20,7 +20,8 @@ func Floats(v value.Value) ([]float32, bool) {
 	list := make([]float32, v.Len())
 	for i := range list {
 		n, ok := v.Item(i).Number()
-		if list[i] = float32(n); !ok || list[i]*0 != 0 { // only a finite number gives 0
+		list[i] = float32(n)
+		if !ok || list[i]*0 != 0 { // only a finite number gives 0
 			return nil, false
 		}
 	}

@@ -109,7 +109,9 @@ func (c *Context) reverseText(text string) (value.Value, error) {
 }
 
 func rangeList(c *Context, args []value.Value) (value.Value, error) {
-	start, end, step := args[0].Int(), args[1].Int(), int64(1)
+	start := args[0].Int()
+	end := args[1].Int()
+	step := int64(1)
 	if len(args) == 3 {
 		step = args[2].Int()
 	}

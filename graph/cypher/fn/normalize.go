@@ -35,11 +35,13 @@ func Normalized(c *Context, text, name string) (string, error) {
 	}
 	var out []byte
 	for text != "" {
-		end, before := min(len(text), normalizedPiece), len(out)
+		end := min(len(text), normalizedPiece)
+		before := len(out)
 		for end < len(text) && !utf8.RuneStart(text[end]) {
 			end++
 		}
-		out, text = form.AppendString(out, text[:end]), text[end:]
+		out = form.AppendString(out, text[:end])
+		text = text[end:]
 		if len(out) > value.MaxTextBytes {
 			return "", outOfRange("the normalized string is longer than %d bytes", value.MaxTextBytes)
 		}

@@ -81,7 +81,8 @@ func CheckPoints(v value.Value) (checked value.Value, changed bool, err error) {
 			if !(Point | List | Map).Has(item(i).Kind()) {
 				continue
 			}
-			if checked, changed, err = CheckPoints(item(i)); changed {
+			checked, changed, err = CheckPoints(item(i))
+			if changed {
 				for len(items) < count {
 					items = append(items, item(len(items)))
 				}
@@ -94,11 +95,13 @@ func CheckPoints(v value.Value) (checked value.Value, changed bool, err error) {
 		checked, err = checkedPoint(v.Point())
 		return checked, err == nil && checked.Point() != v.Point(), err
 	case v.Kind() == value.KindList && v.Packed() == nil:
-		if each(v.Len(), v.Item); items != nil {
+		each(v.Len(), v.Item)
+		if items != nil {
 			return value.List(items), true, err
 		}
 	case v.Kind() == value.KindMap:
-		if each(v.Map().Len(), func(i int) value.Value { _, entry := v.Map().At(i); return entry }); items != nil {
+		each(v.Map().Len(), func(i int) value.Value { _, entry := v.Map().At(i); return entry })
+		if items != nil {
 			var b value.MapBuilder
 			for i, item := range items {
 				key, _ := v.Map().At(i)
@@ -238,7 +241,8 @@ var references = map[string]int32{
 // pointDistance is in metres between geographic points, otherwise in the unit of the coordinates; null for points of
 // different systems.
 func pointDistance(_ *Context, args []value.Value) (value.Value, error) {
-	a, b := args[0].Point(), args[1].Point()
+	a := args[0].Point()
+	b := args[1].Point()
 	if a.SRID != b.SRID {
 		return value.Null, nil
 	}
@@ -259,7 +263,9 @@ func sphereDistance(a, b value.Point) float64 {
 }
 
 func withinBox(_ *Context, args []value.Value) (value.Value, error) {
-	p, low, high := args[0].Point(), args[1].Point(), args[2].Point()
+	p := args[0].Point()
+	low := args[1].Point()
+	high := args[2].Point()
 	if p.SRID != low.SRID || p.SRID != high.SRID {
 		return value.Null, nil
 	}

@@ -77,7 +77,8 @@ func roundDecimal(x float64, precision int, up func(digits) bool) float64 {
 	if len(fraction) <= precision {
 		return x
 	}
-	kept, dropped := []byte(whole+fraction[:precision]), fraction[precision:]
+	kept := []byte(whole + fraction[:precision])
+	dropped := fraction[precision:]
 	d := digits{negative: x < 0, odd: kept[len(kept)-1]%2 == 1, exact: strings.Trim(dropped, "0") == ""}
 	d.half = compareHalf(dropped)
 	if up(d) {

@@ -36,7 +36,8 @@ func YieldSchemaGraph(c *Context, found *describe.Description, counts SchemaGrap
 		if err != nil {
 			return err
 		}
-		byLabel[label.Name], nodes = id, append(nodes, value.Node(id))
+		byLabel[label.Name] = id
+		nodes = append(nodes, value.Node(id))
 	}
 	for _, p := range found.Patterns {
 		if err := c.Charge(0); err != nil {

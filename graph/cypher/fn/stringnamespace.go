@@ -26,7 +26,8 @@ func indexOfText(c *Context, args []value.Value) (value.Value, error) {
 
 // joinTexts leaves out the items that are null.
 func joinTexts(c *Context, args []value.Value) (value.Value, error) {
-	b, delimiter := c.NewTextBuilder(), ""
+	b := c.NewTextBuilder()
+	delimiter := ""
 	for i := 0; i < args[0].Len() && b.Err() == nil; i++ {
 		if err := c.Poll(i); err != nil {
 			return value.Null, err

@@ -67,7 +67,9 @@ func mapText(f func(string) string) Body {
 		for text != "" {
 			end := partEnd(text)
 			part := f(text[:end])
-			parts, text, size = append(parts, part), text[end:], size+len(part)
+			parts = append(parts, part)
+			text = text[end:]
+			size += len(part)
 			if err := errors.Join(value.CheckText(size), c.Charge(2*len(part))); err != nil { // it is copied once more
 				return value.Null, err
 			}
@@ -153,7 +155,9 @@ func substring(_ *Context, args []value.Value) (value.Value, error) {
 }
 
 func replace(c *Context, args []value.Value) (value.Value, error) {
-	text, search, replacement := args[0].Str(), args[1].Str(), args[2].Str()
+	text := args[0].Str()
+	search := args[1].Str()
+	replacement := args[2].Str()
 	limit := -1
 	if len(args) == 4 {
 		n, err := notNegative("replace", "limit", args[3])
@@ -216,7 +220,8 @@ func (c *Context) splitAt(text, delimiter string) (value.Value, error) {
 		if delimiter == "" {
 			_, end = utf8.DecodeRuneInString(text)
 		}
-		parts[i], text = value.String(text[:end]), text[end+len(delimiter):]
+		parts[i] = value.String(text[:end])
+		text = text[end+len(delimiter):]
 		if err := c.Poll(i); err != nil {
 			return value.Null, err
 		}

@@ -21,7 +21,8 @@ func trimFunctions() []*Function {
 // trimmer returns the body of a function that removes white space, or the given characters, from one or both ends.
 func trimmer(begin, end bool) Body {
 	return func(c *Context, args []value.Value) (value.Value, error) {
-		text, drop := args[0].Str(), isJavaSpace
+		text := args[0].Str()
+		drop := isJavaSpace
 		if len(args) == 2 {
 			among, err := c.among(args[1].Str())
 			if err != nil {

@@ -100,7 +100,8 @@ func (t unionType) appendTo(text []byte) []byte {
 		if i > 0 {
 			text = append(text, " | "...)
 		}
-		if text = append(text, m.name...); m.kind == value.KindList {
+		text = append(text, m.name...)
+		if m.kind == value.KindList {
 			text = append(m.items.appendTo(append(text, '<')), '>')
 		}
 		if !t.nullable {

@@ -38,7 +38,8 @@ func (c *Context) coordinates(place int, function string, v value.Value) ([]floa
 func readNumbers(to []float64, list value.Value, from int) int {
 	if floats := list.Packed(); floats != nil {
 		for i := range to {
-			if to[i] = floats.At(from + i); !finite(to[i]) {
+			to[i] = floats.At(from + i)
+			if !finite(to[i]) {
 				return i
 			}
 		}
@@ -46,7 +47,8 @@ func readNumbers(to []float64, list value.Value, from int) int {
 	}
 	for i, item := range list.List()[from:][:len(to)] {
 		f, isNumber := item.Number()
-		if to[i] = f; !isNumber || !finite(f) {
+		to[i] = f
+		if !isNumber || !finite(f) {
 			return i
 		}
 	}
@@ -79,7 +81,8 @@ func (c *Context) pair(function string, args []value.Value) (a, b []float64, err
 
 // packedPair returns two packed lists of the same length. Their floats are all finite if a sum over them is.
 func packedPair(args []value.Value) (a, b value.PackedFloats, ok bool) {
-	a, b = args[0].Packed(), args[1].Packed()
+	a = args[0].Packed()
+	b = args[1].Packed()
 	return a, b, a != nil && len(a) == len(b)
 }
 

@@ -115,7 +115,8 @@ func soleEntity(text string, path *ast.PathPattern) (name, bare string) {
 	if r.Length != nil || r.Direction != ast.DirectionRight && r.Direction != ast.DirectionLeft {
 		return "", ""
 	}
-	if name = nameOf(r.Variable); r.Direction == ast.DirectionLeft {
+	name = nameOf(r.Variable)
+	if r.Direction == ast.DirectionLeft {
 		first, second = second, first
 	}
 	return name, "(" + first + ")-[" + name + "]->(" + second + ")"

@@ -83,7 +83,9 @@ func (w *Work) CheckParameters(hash string) error {
 // IDs returns the ids that the first batch of the work's statement has stored. It must have a Cursor.
 func (w *Work) IDs() ([]int64, error) {
 	packed := base64.NewDecoder(base64.StdEncoding, strings.NewReader(w.state.Get(idsRecord)))
-	gaps, ids, last := bufio.NewReader(flate.NewReader(packed)), make([]int64, w.Cursor.Total), int64(0)
+	gaps := bufio.NewReader(flate.NewReader(packed))
+	ids := make([]int64, w.Cursor.Total)
+	last := int64(0)
 	for i := range ids {
 		gap, err := binary.ReadUvarint(gaps)
 		if err != nil {
@@ -103,12 +105,14 @@ func packIDs(ids []int64, pace func() error) (string, error) {
 	var gaps []byte
 	var last int64
 	for i, id := range ids {
-		gaps, last = binary.AppendUvarint(gaps, uint64(id-last)), id
+		gaps = binary.AppendUvarint(gaps, uint64(id-last))
+		last = id
 		if (i+1)%idsPerStep != 0 && i+1 < len(ids) {
 			continue
 		}
 		_, _ = writer.Write(gaps)
-		if gaps = gaps[:0]; base64.StdEncoding.EncodedLen(packed.Len()) > maxIDsBytes {
+		gaps = gaps[:0]
+		if base64.StdEncoding.EncodedLen(packed.Len()) > maxIDsBytes {
 			return "", &Error{Message: fmt.Sprintf("the record cannot hold the ids of the %d rows", len(ids)), Hint: "divide the statement into several, by ranges of a property that it does not change"}
 		}
 		if err := pace(); err != nil {

@@ -168,7 +168,8 @@ func damaged(m marker) *Error {
 // adoptUnordered is entriesOfMarkers, but fails if a marker would be lost, since its script could then run again.
 func adoptUnordered(markers []marker) ([]Entry, error) {
 	entries := entriesOfMarkers(markers)
-	adopted, seen := map[string]bool{}, map[string]bool{}
+	adopted := map[string]bool{}
+	seen := map[string]bool{}
 	for _, e := range entries {
 		adopted[e.Name] = true
 	}

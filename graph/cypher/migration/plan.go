@@ -185,7 +185,8 @@ func (r *Record) beginUnordered() (entries []Entry, err error) {
 
 // withUnordered returns the entries of the record, with a script noted as if it had run unordered.
 func (r *Record) withUnordered(s *Script) (entries []Entry, err error) {
-	if entries = slices.Clone(r.Entries); !r.Exists() {
+	entries = slices.Clone(r.Entries)
+	if !r.Exists() {
 		if entries, err = r.beginUnordered(); err != nil {
 			return nil, err
 		}
@@ -196,7 +197,8 @@ func (r *Record) withUnordered(s *Script) (entries []Entry, err error) {
 	if at < 0 {
 		return append(entries, noted), nil
 	}
-	noted.Position, noted.Unordered = entries[at].Position, entries[at].Unordered
+	noted.Position = entries[at].Position
+	noted.Unordered = entries[at].Unordered
 	entries[at] = noted
 	return entries, nil
 }

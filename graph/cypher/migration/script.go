@@ -75,7 +75,8 @@ func ReadPaced(name string, in io.Reader, pace func() error) (s Script, err erro
 	size := 0
 	for {
 		next, err := reader.Next()
-		switch size += len(next.Text); {
+		size += len(next.Text)
+		switch {
 		case err == io.EOF && len(s.Statements) == 0:
 			return s, errors.New("the script has no statement")
 		case err == io.EOF:
@@ -88,7 +89,8 @@ func ReadPaced(name string, in io.Reader, pace func() error) (s Script, err erro
 			return s, fmt.Errorf("the script has more than %d MiB: use nexus import for data", MaxScriptBytes>>20)
 		}
 		for token := range parse.Tokens(next.Text) {
-			if hashed++; hashed%tokensPerStep == 0 {
+			hashed++
+			if hashed%tokensPerStep == 0 {
 				if err := pace(); err != nil {
 					return s, err
 				}

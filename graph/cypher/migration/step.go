@@ -103,7 +103,8 @@ func (p *Plan) Writes(nowMs func() int64) iter.Seq[*Work] {
 			}
 			after := func(applied int) Change {
 				e := m.entry(m.position, applied)
-				e.TimeMs, e.Unordered = nowMs(), m.unordered
+				e.TimeMs = nowMs()
+				e.Unordered = m.unordered
 				return e.change()
 			}
 			if m.Applied == len(m.Statements) && !next(Work{Script: m.Script}, after(m.Applied)) {

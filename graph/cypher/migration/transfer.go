@@ -108,7 +108,8 @@ func entriesOf(list []value.Value) (entries []Entry, ok bool) {
 		if f.bad || checkName(e.Name) != nil || seen[e.Name] || e.Applied < 1 || e.Applied > e.Statements || !isChecksum(e.Checksum) {
 			return nil, false
 		}
-		entries, seen[e.Name] = append(entries, e), true
+		entries = append(entries, e)
+		seen[e.Name] = true
 	}
 	return entries, len(entries) > 0
 }

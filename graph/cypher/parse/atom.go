@@ -173,7 +173,8 @@ func (p *parser) function() ast.Expr {
 	f := &ast.FunctionCall{}
 	f.Namespace, f.Name = p.qualifiedName("a function name")
 	p.expect('(')
-	if f.Distinct = p.distinct(); f.Namespace == nil && strings.EqualFold(f.Name.Text, "trim") && !p.is(')') {
+	f.Distinct = p.distinct()
+	if f.Namespace == nil && strings.EqualFold(f.Name.Text, "trim") && !p.is(')') {
 		p.trimArguments(f)
 	} else {
 		f.Args = p.arguments(')')
@@ -293,7 +294,8 @@ func (p *parser) atCaseTest() bool {
 
 // caseTest reads such a comparison, or a value that the operand must equal, unless that was read already.
 func (p *parser) caseTest(operand, value ast.Expr) ast.Expr {
-	start, operator := p.start(), ast.OpEqual
+	start := p.start()
+	operator := ast.OpEqual
 	if value == nil && p.atCaseTest() {
 		if _, binds := infix(p.peek()); binds == levelPredicate {
 			return p.infixPredicate(start, operand)

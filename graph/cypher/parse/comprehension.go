@@ -104,7 +104,8 @@ func (p *parser) quantifier(kind ast.QuantifierKind) ast.Expr {
 	q := &ast.Quantifier{Kind: kind}
 	q.Variable = p.variable()
 	p.expectKeyword(keywordIn)
-	if q.List = p.expr(); p.acceptKeyword(keywordWhere) {
+	q.List = p.expr()
+	if p.acceptKeyword(keywordWhere) {
 		q.Where = p.predicate()
 	}
 	if !p.accept(')') {

@@ -80,14 +80,16 @@ func (p schemaParser) optionName() {
 
 // captureMode reads a parameter, or one of the modes as a string.
 func (p schemaParser) captureMode() *ast.SchemaName {
-	start, mode := p.start(), &ast.SchemaName{}
+	start := p.start()
+	mode := &ast.SchemaName{}
 	switch x := p.expr().(type) {
 	case *ast.Parameter:
 		mode.Parameter = x
 	case *ast.StringLiteral:
 		mode.Text = strings.ToUpper(x.Value)
 	}
-	if mode.Span = p.span(start); p.err == nil && mode.Parameter == nil && mode.Text != "OFF" && mode.Text != "DIFF" && mode.Text != "FULL" {
+	mode.Span = p.span(start)
+	if p.err == nil && mode.Parameter == nil && mode.Text != "OFF" && mode.Text != "DIFF" && mode.Text != "FULL" {
 		p.failAt(start, detailSyntax, "the value of "+ast.CaptureOption+" is not a mode", "write 'OFF', 'DIFF', 'FULL' or a parameter")
 	}
 	return mode
@@ -136,7 +138,8 @@ func (p *parser) use() *ast.SchemaName {
 	} else if *name = p.schemaName("a database name"); p.is('.') {
 		p.unsupported("USE of a composite database", oneDatabaseHint)
 	}
-	if name.Span = p.span(start); name.Text == "" && name.Parameter == nil {
+	name.Span = p.span(start)
+	if name.Text == "" && name.Parameter == nil {
 		p.failAt(start, detailUnsupported, "USE of a computed or empty name is not supported", "write USE name or USE graph.byName($name)")
 	}
 	return name

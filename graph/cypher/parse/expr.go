@@ -33,7 +33,8 @@ func (p *parser) exprBeforePipe() ast.Expr {
 }
 
 func (p *parser) bounded(pipeEnds bool) ast.Expr {
-	outer, before := p.enter(), p.pipeEnds
+	outer := p.enter()
+	before := p.pipeEnds
 	p.pipeEnds = pipeEnds
 	e := p.binary(levelOr)
 	p.pipeEnds = before
@@ -216,7 +217,8 @@ func (p *parser) afterIs(start int, operand ast.Expr) ast.Expr {
 var normalForms = []string{"NFC", "NFD", "NFKC", "NFKD"}
 
 func (p *parser) normalized(start int, operand ast.Expr, negated bool) ast.Expr {
-	form, operator := &ast.StringLiteral{Span: p.spanOf(p.peek()), Value: "NFC"}, ast.OpNormalized
+	form := &ast.StringLiteral{Span: p.spanOf(p.peek()), Value: "NFC"}
+	operator := ast.OpNormalized
 	if !p.acceptWord("NORMALIZED") {
 		form.Value = p.textOf(p.step())
 		p.expectWord("NORMALIZED")

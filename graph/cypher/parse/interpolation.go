@@ -26,7 +26,8 @@ func (l *lexer) beginInterpolation() {
 
 // interpolatedText reads the token at the offset, whose text begins at from, up to a brace or with the closing quote.
 func (l *lexer) interpolatedText(k kind, from int) {
-	start, quote := l.offset, l.open[len(l.open)-1].quote
+	start := l.offset
+	quote := l.open[len(l.open)-1].quote
 	l.resumes = false
 	for i := from; i < len(l.text); i++ {
 		switch l.text[i] {

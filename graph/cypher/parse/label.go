@@ -18,7 +18,8 @@ func (p *parser) labelExpr(what string) ast.LabelExpr {
 	}
 	or := &ast.LabelOr{Terms: []ast.LabelExpr{first}}
 	for p.alternativeFollows() {
-		if p.alternatives++; p.alternatives > maxAlternatives {
+		p.alternatives++
+		if p.alternatives > maxAlternatives {
 			p.fail(detailLimit, "the query has more than "+strconv.Itoa(maxAlternatives)+" alternatives of labels and types", "compare type(r) with a list")
 			break
 		}
@@ -125,7 +126,8 @@ func (p *parser) acceptLabeled() bool {
 	continues := func(t token) bool {
 		return afterOperand[t.keyword] || startsClause(t.keyword) || t.keyword == keywordWhen
 	}
-	label, after := p.peekAt(1), p.peekAt(2)
+	label := p.peekAt(1)
+	after := p.peekAt(2)
 	switch label.kind {
 	case kindName:
 		if continues(label) && (!continues(after) || !startsClause(label.keyword)) && !slices.Contains([]kind{kindEnd, ';', ',', ')', ']', '}', '|', '&'}, after.kind) {

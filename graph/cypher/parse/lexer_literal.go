@@ -55,7 +55,8 @@ func (l *lexer) decimal(start int) (int, kind) {
 // digits returns the end of the digits at an offset. A single underscore may stand between two.
 func (l *lexer) digits(offset int) int {
 	for offset < len(l.text) && isDigit(l.text[offset]) {
-		if offset++; offset+1 < len(l.text) && l.text[offset] == '_' && isDigit(l.text[offset+1]) {
+		offset++
+		if offset+1 < len(l.text) && l.text[offset] == '_' && isDigit(l.text[offset+1]) {
 			offset++
 		}
 	}

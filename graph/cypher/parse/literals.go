@@ -44,7 +44,8 @@ func TakeLiterals(tree *ast.Query) (template string, taken *TakenLiterals) {
 		return "", nil
 	}
 	var f finder
-	if ast.Walk(tree, f.visit); len(f.places) == 0 || len(f.places) > maxTaken || hasOwnName(tree) {
+	ast.Walk(tree, f.visit)
+	if len(f.places) == 0 || len(f.places) > maxTaken || hasOwnName(tree) {
 		return "", nil
 	}
 	slices.SortFunc(f.places, func(a, b place) int { return a.Start - b.Start })
@@ -58,7 +59,9 @@ func TakeLiterals(tree *ast.Query) (template string, taken *TakenLiterals) {
 		parameter := " $`" + p.name + "`" // a name before it could go on with $
 		text.WriteString(tree.Text[end:p.Start])
 		text.WriteString(parameter)
-		end, p.templateEnd, p.templateLength = p.End, text.Len(), len(parameter)
+		end = p.End
+		p.templateEnd = text.Len()
+		p.templateLength = len(parameter)
 	}
 	text.WriteString(tree.Text[end:])
 	return text.String(), &TakenLiterals{f.values.Map(), f.places}

@@ -44,7 +44,8 @@ func (p *parser) fieldTerminator() string {
 
 // periodicCommit reads USING PERIODIC COMMIT [rows] of Neo4j 4 and earlier, if it comes next.
 func (p *parser) periodicCommit() *ast.InTransactions {
-	start, second := p.start(), p.peekAt(1)
+	start := p.start()
+	second := p.peekAt(1)
 	if !p.isText("USING") || !strings.EqualFold(p.text[second.start:second.end], "PERIODIC") {
 		return nil
 	}

@@ -5,7 +5,8 @@ import "bytes"
 // Mask returns a valid query without its values: ? stands for each literal, and one space for each run of white space and
 // comments. Equal neighbours in a list are written once if they have a literal, so that lists of any length give one text.
 func Mask(text string) []byte {
-	l, m := lexer{text: text}, masker{out: make([]byte, 0, min(len(text), 1<<10))}
+	l := lexer{text: text}
+	m := masker{out: make([]byte, 0, min(len(text), 1<<10))}
 	for l.err == nil && l.skipSpace() {
 		l.next()
 		m.add(l.tokens[0], text)
@@ -49,7 +50,8 @@ func (m *masker) add(t token, text string) {
 	case ')', ']', '}':
 		m.open = m.open[:max(0, len(m.open)-1)]
 	}
-	m.earlier, m.previous = m.previous, t
+	m.earlier = m.previous
+	m.previous = t
 }
 
 // endItem removes the item at the end of the output if it repeats the one before it.

@@ -14,7 +14,8 @@ func (p *parser) match() ast.Clause {
 		c.Hints = append(c.Hints, p.using())
 	}
 	c.Search = p.search()
-	if c.Where = p.optionalWhere(); c.Search == nil {
+	c.Where = p.optionalWhere()
+	if c.Search == nil {
 		c.Search = p.search()
 	}
 	c.Span = p.span(start)

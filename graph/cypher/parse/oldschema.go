@@ -23,7 +23,8 @@ func (p schemaParser) constraintPattern(t *ast.Target) {
 	if !p.acceptKeyword(keywordOn) {
 		p.expectKeyword(keywordFor)
 	}
-	if p.schemaTarget(t, ast.IndexRange); !p.acceptWord("ASSERT") {
+	p.schemaTarget(t, ast.IndexRange)
+	if !p.acceptWord("ASSERT") {
 		p.expectKeyword(keywordRequire)
 	}
 }

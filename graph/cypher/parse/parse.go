@@ -30,7 +30,8 @@ func Parse(text string) (*ast.Query, error) {
 	p := parser{text: text}
 	p.begin()
 	query := p.query()
-	if p.finish(); p.err != nil {
+	p.finish()
+	if p.err != nil {
 		return nil, p.err
 	}
 	query.Cypher25 = p.cypher25
@@ -43,7 +44,8 @@ func ParsePart(text string, at ast.Span) (*ast.RegularQuery, error) {
 	p := parser{text: text, placed: &at}
 	p.begin()
 	query := p.regularQuery(endReturning)
-	if p.finish(); p.err != nil {
+	p.finish()
+	if p.err != nil {
 		return nil, p.err
 	}
 	return query, nil

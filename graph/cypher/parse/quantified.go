@@ -111,7 +111,8 @@ func (p *parser) selector() (*ast.Selector, ast.PathMode) {
 	case first.keyword == keywordAll:
 		s = nil
 	case p.is(kindInteger) || p.is(kindParameter):
-		s.Count, counted = p.atom(), true
+		s.Count = p.atom()
+		counted = true
 	}
 	mode := p.pathMode()
 	p.acceptAny("PATH", "PATHS")

@@ -126,11 +126,13 @@ func (p *parser) braced(end ending) *ast.SingleQuery {
 
 // singleQuery reads clauses until none follows or RETURN has been read.
 func (p *parser) singleQuery(end ending) *ast.SingleQuery {
-	if p.useAgain(); p.is('{') {
+	p.useAgain()
+	if p.is('{') {
 		return p.braced(end)
 	}
 	q := &ast.SingleQuery{}
-	start, whole := p.start(), p.at == p.statementAt
+	start := p.start()
+	whole := p.at == p.statementAt
 	for {
 		clause := p.clause()
 		if clause == nil {

@@ -227,7 +227,8 @@ func (p roleParser) roleListing(c *ast.Show) bool {
 		return true
 	}
 	name := p.writtenName("a role")
-	c.Listing, c.Names = ast.RolePrivileges, &ast.StringLiteral{Span: name.Span, Value: name.Text}
+	c.Listing = ast.RolePrivileges
+	c.Names = &ast.StringLiteral{Span: name.Span, Value: name.Text}
 	if !p.acceptAny("PRIVILEGES", "PRIVILEGE") || !p.acceptKeyword(keywordAs) || !p.acceptAny("COMMANDS", "COMMAND") {
 		p.unsupported("this listing of privileges", "write SHOW ROLE name PRIVILEGES AS COMMANDS")
 	}

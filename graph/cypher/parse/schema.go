@@ -74,7 +74,8 @@ func (p schemaParser) createIndex(start int, kind ast.IndexKind) ast.Statement {
 	case ast.IndexLookup:
 		p.lookedUp(&s.Target)
 	default:
-		if p.schemaProperties(&s.Target); kind != ast.IndexRange && len(s.Target.Properties) > 1 {
+		p.schemaProperties(&s.Target)
+		if kind != ast.IndexRange && len(s.Target.Properties) > 1 {
 			p.failAt(s.Target.Properties[1].Start, detailSyntax, "a text or point index has a single property", "create one for each")
 		}
 	}
@@ -97,7 +98,8 @@ func (p schemaParser) createConstraint(start int) ast.Statement {
 	if !p.isKeyword(keywordOn) || p.peekAt(1).kind != '(' {
 		s.Name, s.IfNotExists = p.newSchemaName(keywordFor), p.ifNotExists()
 	}
-	if p.constraintPattern(&s.Target); !p.oldExistence(s) {
+	p.constraintPattern(&s.Target)
+	if !p.oldExistence(s) {
 		p.requirement(s)
 	}
 	s.Options = p.indexOptions()
@@ -111,7 +113,8 @@ func (p schemaParser) requirement(s *ast.CreateConstraint) {
 	if !p.atDoubleColon() {
 		p.expectKeyword(keywordIs)
 	}
-	if s.Kind = p.constraintKind(s.Target.Entity); s.Kind == ast.ConstraintTyped {
+	s.Kind = p.constraintKind(s.Target.Entity)
+	if s.Kind == ast.ConstraintTyped {
 		s.Type = ast.TypesText(p.valueTypes(true))
 	}
 }
@@ -239,7 +242,8 @@ func (p schemaParser) schemaTarget(t *ast.Target, kind ast.IndexKind) {
 }
 
 func (p schemaParser) schemaLabels(what string, kind ast.IndexKind) (*ast.Variable, []ast.Name) {
-	variable, several := p.variable(), kind == ast.IndexVector || kind == ast.IndexFulltext
+	variable := p.variable()
+	several := kind == ast.IndexVector || kind == ast.IndexFulltext
 	if kind == ast.IndexLookup {
 		return variable, nil
 	}

@@ -52,29 +52,36 @@ func (s *Splitter) Add(line string) (ended []ScriptStatement) {
 		case autoPrefix.MatchString(line):
 			line = withoutAuto(line)
 		case paramPrefix.MatchString(text):
-			s.command, line = &openCommand{line: s.line}, text
+			s.command = &openCommand{line: s.line}
+			line = text
 		default:
 			return []ScriptStatement{{Text: strings.TrimRight(text, "; \t"), Line: s.line, Column: 1, Command: true, Unterminated: unterminatedQuery.MatchString(text)}}
 		}
 	}
 	if command := s.command; command != nil {
-		if s.began = (ScriptStatement{Line: command.line}); !command.add(line) {
+		s.began = ScriptStatement{Line: command.line}
+		if !command.add(line) {
 			return nil
 		}
 		s.command = nil
 		return []ScriptStatement{command.statement()}
 	}
 	open := s.statements.Open()
-	continues, rest, column := open != "" && open != "/*", line+"\n", 1
+	continues := open != "" && open != "/*"
+	rest := line + "\n"
+	column := 1
 	locate := func(text string) { // finds where a statement begins, and moves behind it
 		if continues {
-			continues, text = false, text[len(open):]
+			continues = false
+			text = text[len(open):]
 		} else {
 			at := max(0, strings.Index(rest, text))
-			column, rest = column+utf8.RuneCountInString(rest[:at]), rest[at:]
+			column += utf8.RuneCountInString(rest[:at])
+			rest = rest[at:]
 			s.began = ScriptStatement{Line: s.line, Column: column}
 		}
-		column, rest = column+utf8.RuneCountInString(text), strings.TrimPrefix(rest, text)
+		column += utf8.RuneCountInString(text)
+		rest = strings.TrimPrefix(rest, text)
 	}
 	for _, text := range s.statements.Add(rest) {
 		locate(text)
@@ -166,7 +173,8 @@ func (r *ScriptReader) Next() (ScriptStatement, error) {
 		if !r.lines.Scan() {
 			return r.last()
 		}
-		if r.ended = r.splitter.Add(r.lines.Text()); !r.proceed() {
+		r.ended = r.splitter.Add(r.lines.Text())
+		if !r.proceed() {
 			r.ended = nil
 			return ScriptStatement{}, r.stopped
 		}

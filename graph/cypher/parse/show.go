@@ -52,7 +52,8 @@ func (p *parser) showClause() *ast.Show {
 			keywordIndexes, keywordConstraints, keywordDatabases, keywordTransactions)
 	}
 	if terminates {
-		if c.Listing = ast.Terminate; c.Names == nil {
+		c.Listing = ast.Terminate
+		if c.Names == nil {
 			p.unexpected("the id of a transaction")
 		}
 	}
@@ -77,7 +78,8 @@ func (p *parser) checkShows(q *ast.SingleQuery, whole bool) {
 			continue
 		}
 		p.checkInRow(shows, "commands")
-		if shows++; !c.HasYield && (len(q.Clauses) > 1 || !whole) {
+		shows++
+		if !c.HasYield && (len(q.Clauses) > 1 || !whole) {
 			p.failAt(c.Start, detailComposition, "SHOW and TERMINATE need YIELD beside other clauses", "name the columns, as in SHOW INDEXES YIELD name RETURN name")
 		}
 	}
@@ -97,7 +99,8 @@ func (p *parser) ownPrivileges(c *ast.Show) bool {
 		}
 	}
 	p.at += 2
-	if c.Listing = "USER PRIVILEGES"; p.isKeyword(keywordAs) {
+	c.Listing = "USER PRIVILEGES"
+	if p.isKeyword(keywordAs) {
 		p.unsupported("SHOW USER PRIVILEGES AS COMMANDS", "leave out AS COMMANDS, or write SHOW ROLE name PRIVILEGES AS COMMANDS")
 	}
 	return true

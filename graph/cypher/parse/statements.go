@@ -21,11 +21,13 @@ const tokensPerStep = 1024
 // Add takes one or more lines, each with its line end but for the last one of the text, and returns the statements that
 // they end, each from its first token up to its semicolon.
 func (s *Statements) Add(lines string) (ended []string) {
-	l, tokens := lexer{text: lines, skims: true}, 0
+	l := lexer{text: lines, skims: true}
+	tokens := 0
 	from := 0 // where the open statement starts or continues in lines
 	s.skipWithin(&l)
 	for s.skipText(&l); l.skipSpace(); s.skipText(&l) {
-		if tokens++; tokens%tokensPerStep == 0 && s.Proceed != nil && !s.Proceed() {
+		tokens++
+		if tokens%tokensPerStep == 0 && s.Proceed != nil && !s.Proceed() {
 			return nil
 		}
 		start := l.offset
@@ -61,7 +63,8 @@ func (s *Statements) next(l *lexer) token {
 	}
 	l.next()
 	last := l.tokens[len(l.tokens)-1]
-	if l.tokens = l.tokens[:0]; len(s.open) > 0 && last.kind == '{' {
+	l.tokens = l.tokens[:0]
+	if len(s.open) > 0 && last.kind == '{' {
 		s.open[len(s.open)-1].braces++
 	} else if len(s.open) > 0 && last.kind == '}' {
 		s.open[len(s.open)-1].braces--
@@ -106,7 +109,8 @@ func (s *Statements) Within() byte {
 func (s *Statements) skipBad(l *lexer, start int) {
 	l.err = nil
 	if quote := l.text[start]; quote == '\'' || quote == '"' || quote == '`' {
-		s.within, l.offset = quote, start+1
+		s.within = quote
+		l.offset = start + 1
 		s.skipWithin(l)
 	}
 }

@@ -4,7 +4,8 @@ import "github.com/hivellm/nexus/graph/cypher/ast"
 
 // subquery reads EXISTS { }, COUNT { } or COLLECT { }.
 func (p *parser) subquery(k keyword) ast.Expr {
-	outer, readOnly := p.enter(), p.readOnly
+	outer := p.enter()
+	readOnly := p.readOnly
 	defer p.leave(outer)
 	start := p.start()
 	p.at += 2

@@ -13,7 +13,8 @@ func Tokens(text string) iter.Seq[string] {
 				break
 			}
 			for _, t := range l.tokens {
-				if end = int(t.end); !yield(text[t.start:t.end]) {
+				end = int(t.end)
+				if !yield(text[t.start:t.end]) {
 					return
 				}
 			}

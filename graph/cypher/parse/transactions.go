@@ -54,7 +54,8 @@ func (p *parser) transactionsOption(t *ast.InTransactions) bool {
 
 // disjointBy reads `BY (expression, …)`, `BY AUTO` or `BY NONE`.
 func (p *parser) disjointBy(t *ast.InTransactions) {
-	if t.Disjoint = true; !t.Concurrent {
+	t.Disjoint = true
+	if !t.Concurrent {
 		p.fail(detailComposition, "DISJOINT BY needs IN CONCURRENT TRANSACTIONS", "")
 	}
 	p.expectKeyword(keywordBy)
@@ -74,7 +75,8 @@ func (p *parser) retry(t *ast.InTransactions) ast.OnError {
 	next := p.peek().kind
 	isClause := p.isKeyword(keywordFor) && isIn(p.peekAt(2))
 	if !isClause && p.acceptKeyword(keywordFor) || next == kindInteger || next == kindFloat || next == kindParameter || next == '-' || next == '(' || next == kindName && p.peekAt(1).kind == '(' && !startsClause(p.peek().keyword) {
-		if t.RetryFor = p.expr(); !p.acceptAny("SEC", "SECOND", "SECONDS") {
+		t.RetryFor = p.expr()
+		if !p.acceptAny("SEC", "SECOND", "SECONDS") {
 			p.unexpected("SECONDS")
 		}
 	}

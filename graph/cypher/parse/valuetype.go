@@ -101,23 +101,27 @@ func (p *parser) vectorType(t *ast.ValueType) {
 		p.failAt(start, detailSyntax, "the dimension of a vector must be from 1 to "+strconv.Itoa(value.MaxDimension), "")
 		return
 	}
-	if t.Dimension = int(dimension.Value); !typed && p.accept(',') {
+	t.Dimension = int(dimension.Value)
+	if !typed && p.accept(',') {
 		p.coordinateType(t)
 	}
 	p.expect(')')
 }
 
 func (p *parser) coordinateType(t *ast.ValueType) {
-	words, name := 1, p.textOf(p.peek())
+	words := 1
+	name := p.textOf(p.peek())
 	if name == "SIGNED" {
-		words, name = 2, name+" "+p.textOf(p.peekAt(1))
+		words = 2
+		name = name + " " + p.textOf(p.peekAt(1))
 	}
 	known := false
 	if t.Coordinates, known = value.CoordinateTypeNamed(name); !known {
 		p.unexpected("a type of coordinates such as FLOAT32")
 		return
 	}
-	if p.at += words; p.isKeywords(keywordNot, keywordNull) {
+	p.at += words
+	if p.isKeywords(keywordNot, keywordNull) {
 		p.at += 2
 	}
 }

@@ -9,7 +9,9 @@ import "strings"
 // noteDeclaredWords finds the keywords that stand where a variable is declared.
 func (p *parser) noteDeclaredWords() {
 	for i := 1; i < len(p.tokens)-1; i++ {
-		before, word, after := p.tokens[i-1], p.tokens[i].keyword, p.tokens[i+1]
+		before := p.tokens[i-1]
+		word := p.tokens[i].keyword
+		after := p.tokens[i+1]
 		if p.tokens[i].kind == kindQuoted && strings.EqualFold(p.nameText(p.tokens[i]), "all") {
 			p.declared[keywordAll] = true
 		}
@@ -53,13 +55,16 @@ const maxCaseLookahead = 256
 
 // caseFollows reports whether the next token, CASE, has a WHEN and an END of its own.
 func (p *parser) caseFollows() bool {
-	brackets, ends, when := 0, 0, false
+	brackets := 0
+	ends := 0
+	when := false
 	for n := 1; n <= maxCaseLookahead; n++ {
 		switch t := p.peekAt(n); {
 		case t.kind == '(' || t.kind == '[' || t.kind == '{':
 			brackets++
 		case t.kind == ')' || t.kind == ']' || t.kind == '}':
-			if brackets--; brackets < 0 {
+			brackets--
+			if brackets < 0 {
 				return false
 			}
 		case t.kind == kindEnd, brackets == 0 && !when && (t.kind == ',' || t.keyword == keywordAs || t.keyword == keywordThen || t.keyword == keywordElse):
@@ -67,7 +72,8 @@ func (p *parser) caseFollows() bool {
 		case brackets == 0 && t.keyword == keywordWhen:
 			when = true
 		case brackets == 0 && t.keyword == keywordEnd && p.peekAt(n-1).kind != '.':
-			if ends++; when && ends > p.cases {
+			ends++
+			if when && ends > p.cases {
 				return true
 			}
 		}
@@ -77,7 +83,8 @@ func (p *parser) caseFollows() bool {
 
 // projectionFollows reports whether the brace after the next token opens a map projection, and not a subquery.
 func (p *parser) projectionFollows() bool {
-	first, second := p.peekAt(2), p.peekAt(3)
+	first := p.peekAt(2)
+	second := p.peekAt(3)
 	return first.kind == '.' || isName(first) && (second.kind == ':' || second.kind == ',' || second.kind == '}' && first.keyword != keywordFinish)
 }
 

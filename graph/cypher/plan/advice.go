@@ -52,7 +52,8 @@ func (p *planner) scansMany(op Op) bool {
 // missingIndex returns the statement for the most selective condition that lacks an index, on what a scan finds or on one of its
 // relationships; or "".
 func (o *ordering) missingIndex(scan Op) (statement string) {
-	start, best := startSymbol(scan), 1.0
+	start := startSymbol(scan)
+	best := 1.0
 	consider := func(x indexed, over, pattern string) {
 		for _, key := range o.comparedKeys(x) {
 			has := func(d graph.IndexDefinition) bool {
@@ -105,7 +106,8 @@ func (o *ordering) comparedKeys(x indexed) (keys []string) {
 // indexShare estimates how much of an index on a property would be read.
 func (o *ordering) indexShare(x indexed, key string) float64 {
 	scan := &IndexScan{Node: x.node, Relationship: x.relationship, Keys: []string{key}}
-	switch o.narrow(scan, key); {
+	o.narrow(scan, key)
+	switch {
 	case o.equal(x.symbol, key) != nil || scan.In != nil:
 		return o.estimates.equalShareOf(x.node, key)
 	case len(scan.used()) > 0, o.wanted != nil && o.wanted.property == property{x.symbol, key}:

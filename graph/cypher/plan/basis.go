@@ -81,7 +81,8 @@ func (s *statistics) givenFact(key factKey) (fact, bool) {
 	if at < 0 || key.kind.fromSchema() {
 		return fact{}, false
 	}
-	f, given := fact{factKey: key, number: s.given[at].Number}, s.given[at].Indexes
+	f := fact{factKey: key, number: s.given[at].Number}
+	given := s.given[at].Indexes
 	if len(given) > 0 {
 		entity := graph.NodeEntity
 		if key.kind == factTypeIndexes {

@@ -13,7 +13,8 @@ func (o *ordering) bounds(symbol *bind.Symbol, key string) (from, to *Bound) {
 	for _, c := range o.filters {
 		if b, ok := c.expr.(*ast.Binary); ok && b.Operator != ast.OpEqual {
 			low, high := o.boundsIn(b, property{symbol, key}, o.normalizes() && !c.drawn)
-			from, to = o.bothBounds(low, from), o.bothBounds(high, to)
+			from = o.bothBounds(low, from)
+			to = o.bothBounds(high, to)
 		}
 	}
 	return from, to
@@ -42,10 +43,13 @@ func (o *ordering) boundsIn(e ast.Expr, of property, implied bool) (from, to *Bo
 		}
 		return o.commonBound(from, low), o.commonBound(to, high)
 	}
-	operator, left, value := b.Operator, b.Left, b.Right
+	operator := b.Operator
+	left := b.Left
+	value := b.Right
 	lists := implied && firstItem(left) != nil && firstItem(value) != nil
 	if lists {
-		left, value = firstItem(left), firstItem(value)
+		left = firstItem(left)
+		value = firstItem(value)
 	}
 	if o.isProperty(value, of.symbol, of.key) {
 		operator, left, value = mirror(operator), value, left

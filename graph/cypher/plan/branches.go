@@ -97,7 +97,8 @@ type counting struct {
 }
 
 func (m *costModel) counting() counting {
-	k, c := counting{costModel: m, listed: m.all}, m.consumer
+	k := counting{costModel: m, listed: m.all}
+	c := m.consumer
 	if m.distant != nil {
 		c = m.distant.Project
 	}
@@ -202,7 +203,8 @@ func (k *counting) limbs(known elements) (list []limb) {
 					next.from = 1
 				}
 				next.parent = slices.IndexFunc(list, func(p limb) bool { return p.ends[1-p.from] == l.ends[next.from] })
-				list, reached = append(list, next), reached|l.bit|ends
+				list = append(list, next)
+				reached = reached | l.bit | ends
 			}
 		}
 	}
@@ -229,7 +231,8 @@ func (k *counting) placeConditions(list []limb, known elements) bool {
 	}
 	for i := range list {
 		if l := &list[i]; len(l.edge) > 0 {
-			l.edge, l.node = slices.Sorted(slices.Values(append(l.edge, l.node...))), nil
+			l.edge = slices.Sorted(slices.Values(append(l.edge, l.node...)))
+			l.node = nil
 		}
 	}
 	return true
@@ -288,7 +291,8 @@ func (k *counting) cost(p *partial) (cost float64) {
 		if l.pair != nil && l.pair.first == i {
 			cost += l.pair.cost(list, p.rows, calls)
 		}
-		edges, perEdge := calls*l.degree[l.from], compareCost
+		edges := calls * l.degree[l.from]
+		perEdge := compareCost
 		switch {
 		case l.measured[l.from] > 0:
 			edges = calls * l.measured[l.from]
@@ -315,7 +319,8 @@ func (k *counting) onlyStarts(p *partial) bool {
 // operator returns the operator that counts what an ordering has not found, and notes the weights of the aggregates.
 func (k counting) operator(o *ordering, p *partial) *CountBranches {
 	list := k.limbs(p.known)
-	op, made := &CountBranches{Exists: ignoresDuplicates(k.target)}, make([]*Branch, len(list))
+	op := &CountBranches{Exists: ignoresDuplicates(k.target)}
+	made := make([]*Branch, len(list))
 	for i := range list {
 		l := &list[i]
 		from, to := l.nodes()
@@ -342,7 +347,8 @@ func (k counting) operator(o *ordering, p *partial) *CountBranches {
 		if k.counted.symbol == to.Symbol {
 			b.Counted = k.counted.key
 		}
-		if made[i] = b; l.parent < 0 {
+		made[i] = b
+		if l.parent < 0 {
 			op.Branches = append(op.Branches, b)
 		} else {
 			made[l.parent].Branches = append(made[l.parent].Branches, b)
@@ -366,7 +372,8 @@ func (k *counting) checksOf(o *ordering, l *limb, conditions []int) (ops Pipelin
 			}
 		}
 	}
-	if place(false); len(to.Labels) > 0 {
+	place(false)
+	if len(to.Labels) > 0 {
 		ops = append(ops, &NodeFilter{to})
 	}
 	place(true)

@@ -36,7 +36,8 @@ type cardinality struct {
 // nodeOf returns the node of a pattern that gives a symbol its value, or nil.
 func (m *cardinality) nodeOf(symbol *bind.Symbol) *bind.Node {
 	if m.declared == nil {
-		m.declared, m.passed = map[int]*bind.Node{}, map[int]int{}
+		m.declared = map[int]*bind.Node{}
+		m.passed = map[int]int{}
 		m.declare(m.query.Root)
 		for _, u := range m.query.Subqueries {
 			m.declare(u)
@@ -126,7 +127,8 @@ func (s side) each(visit func(typ string, d graph.Direction)) {
 // relationships returns how many relationships the side has over all nodes with a label, or over all nodes for "".
 func (m *cardinality) relationships(s side, label string) (n float64) {
 	if s.types == nil {
-		if n = m.stats.relationships(); s.direction == graph.Both {
+		n = m.stats.relationships()
+		if s.direction == graph.Both {
 			n *= 2
 		}
 		if label != "" {

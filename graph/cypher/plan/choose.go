@@ -31,13 +31,15 @@ func (o *ordering) guardedSeeks(node *bind.Node, scan Op) Op {
 		if b, ok := c.expr.(*ast.Binary); !ok || b.Operator != ast.OpOr || c.drawn || searches(b) || len(choices) == maxChoices {
 			continue
 		}
-		guards, others := slices.DeleteFunc(disjuncts(c.expr), not(o.computable)), slices.DeleteFunc(disjuncts(c.expr), o.computable)
+		guards := slices.DeleteFunc(disjuncts(c.expr), not(o.computable))
+		others := slices.DeleteFunc(disjuncts(c.expr), o.computable)
 		if len(others) != 1 || !slices.ContainsFunc(guards, o.varies) {
 			continue
 		}
 		if seek, rows := o.under(others[0]).access(node); !isScan(seek) {
 			at, _ := slices.BinarySearch(costs, rows)
-			choices, costs = slices.Insert(choices, at, &Choose{Node: node, Guards: guards, Seek: seek}), slices.Insert(costs, at, rows)
+			choices = slices.Insert(choices, at, &Choose{Node: node, Guards: guards, Seek: seek})
+			costs = slices.Insert(costs, at, rows)
 		}
 	}
 	for _, choice := range slices.Backward(choices) {

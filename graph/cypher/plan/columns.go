@@ -70,13 +70,15 @@ func (p *planner) columnFilter(op Op, node *bind.Symbol) (f ColumnFilter, ok boo
 	case *PropertyFilter:
 		f.Keys, f.Other = []string{o.Test.Key}, o.Symbol != node || !p.dependence(node, o.Test.Value).none()
 		if !f.Other && mayBeNumber(o.Test.Value) {
-			f.Operator, f.Operand = ast.OpEqual, o.Test.Value
+			f.Operator = ast.OpEqual
+			f.Operand = o.Test.Value
 		}
 	case *Filter:
 		f.Dependence = p.dependence(node, o.Expr)
 		if b, ok := o.Expr.(*ast.Binary); ok && b.Operator.Compares() && mayBeNumber(b.Right) {
 			if symbol, _ := p.propertyOf(b.Left); symbol == node {
-				f.Operator, f.Operand = b.Operator, b.Right
+				f.Operator = b.Operator
+				f.Operand = b.Right
 			}
 		}
 	default:

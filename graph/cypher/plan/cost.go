@@ -170,7 +170,8 @@ func (m *costModel) pathsCost(e ast.Expr) (cost float64) {
 	add := func(pattern *bind.Pattern) {
 		rows := 1.0
 		for i, r := range pattern.Relationships {
-			if rows = min(rows*paths(r, m.estimates.degree(sideOf(r, false))), maxEstimate); i > 0 || r.Variable {
+			rows = min(rows*paths(r, m.estimates.degree(sideOf(r, false))), maxEstimate)
+			if i > 0 || r.Variable {
 				cost += rows * edgeCost
 			}
 		}
@@ -243,7 +244,8 @@ func (m *costModel) nodeAccess(node *bind.Node) accessCost {
 	if join == nil || !m.varies(join.Probe) {
 		return scan
 	}
-	scan.once, scan.rows = rows*hashCost, max(1, rows*equalShare)
+	scan.once = rows * hashCost
+	scan.rows = max(1, rows*equalShare)
 	if join.Property != "" {
 		scan.rows = max(1, rows*m.estimates.equalShareOf(node, join.Property))
 	}
@@ -258,7 +260,8 @@ func (m *costModel) relationshipAccessCost(r *bind.Relationship) accessCost {
 	if op == nil {
 		return accessCost{each: math.Inf(1), scans: true}
 	}
-	if rows = max(rows, 1); r.Direction == ast.DirectionBoth {
+	rows = max(rows, 1)
+	if r.Direction == ast.DirectionBoth {
 		rows *= 2
 	}
 	_, scans := op.(*TypeScan)
@@ -284,15 +287,25 @@ func (m *costModel) extend(from *partial, s step) *partial {
 	switch {
 	case s.semi != nil:
 		next.known = from.known | m.bits[s.node.Symbol]
-		tried, cost, unfiltered = s.semi.rows, s.semi.cost+s.semi.rows*hashCost, s.semi.rows/patternShare
+		tried = s.semi.rows
+		cost = s.semi.cost + s.semi.rows*hashCost
+		unfiltered = s.semi.rows / patternShare
 	case s.node != nil:
 		a := m.accessOf(s, from.known)
 		next.known = from.known | m.bits[s.node.Symbol]
-		tried, cost, once, unfiltered, seeks = a.rows, a.each, a.once, m.population[s.node], !a.scans
+		tried = a.rows
+		cost = a.each
+		once = a.once
+		unfiltered = m.population[s.node]
+		seeks = !a.scans
 	case s.starts:
-		a, l := m.accessOf(s, from.known), m.linkOf(s.relationship)
+		a := m.accessOf(s, from.known)
+		l := m.linkOf(s.relationship)
 		next.known = from.known | l.bit | l.ends[0] | l.ends[1]
-		tried, cost, unfiltered, seeks = a.rows, a.each, m.population[l.Left]*l.degree[0]*l.arriving[1], !a.scans
+		tried = a.rows
+		cost = a.each
+		unfiltered = m.population[l.Left] * l.degree[0] * l.arriving[1]
+		seeks = !a.scans
 	default:
 		l := m.linkOf(s.relationship)
 		next.known = from.known | l.bit | l.ends[0] | l.ends[1]

@@ -21,7 +21,8 @@ func (p *planner) count(clauses []bind.Clause) Pipeline {
 	}
 	store.Slot = project.Aggregates[0].Slot
 	rest := *project
-	rest.Aggregating, rest.Items = false, project.After
+	rest.Aggregating = false
+	rest.Items = project.After
 	return p.project(Pipeline{store}, &rest, nil)
 }
 

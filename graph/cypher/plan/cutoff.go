@@ -69,7 +69,8 @@ func (p *planner) cutoff(ops Pipeline, keys []bind.SortKey) Pipeline {
 		}
 	}
 	if ordered != nil {
-		ops[at], cut.Ends = ordered, true
+		ops[at] = ordered
+		cut.Ends = true
 		return slices.Insert(ops, at+1, Op(cut))
 	}
 	for at++; at < len(ops) && onlyChecks(ops[at]); at++ {
@@ -131,7 +132,8 @@ func (p *planner) mayCutGroups(ops Pipeline, keys []bind.SortKey, entity *bind.S
 	for _, op := range ops {
 		switch o := op.(type) {
 		case *Aggregate:
-			byEntity, aggregates = byEntity && p.hasVariable(o.Keys, entity), aggregates+1
+			byEntity = byEntity && p.hasVariable(o.Keys, entity)
+			aggregates++
 		case *Project:
 			total = total && !slices.ContainsFunc(itemExprs(o.Items), mayFail)
 		default:

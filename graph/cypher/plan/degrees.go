@@ -33,9 +33,11 @@ type Degree struct {
 // DegreeFacts returns the facts of probes with a Degree, whose numbers are the degrees that a run has found; none if they do not
 // matter. It rounds the numbers in place, so that few plans serve all runs.
 func DegreeFacts(measured []Fact) []Fact {
-	lowest, highest := uint64(math.MaxUint64), uint64(0)
+	lowest := uint64(math.MaxUint64)
+	highest := uint64(0)
 	for i, f := range measured {
-		lowest, highest = min(lowest, f.Number), max(highest, f.Number)
+		lowest = min(lowest, f.Number)
+		highest = max(highest, f.Number)
 		measured[i].Number = 1 + (1<<bits.Len64(f.Number))>>1
 	}
 	if highest < minMeasuredDegree || highest/degreeSpread < lowest {
@@ -85,7 +87,8 @@ func (m *costModel) measureDegrees() {
 			e.link.measured[e.side] = float64(given)
 		}
 		probe := m.probe(step{node: e.node}, keyed[e.node])
-		probe.Candidates, probe.Fact = maxSecondStart, Fact{Kind: uint8(key.kind), Name: key.name, With: key.with}
+		probe.Candidates = maxSecondStart
+		probe.Fact = Fact{Kind: uint8(key.kind), Name: key.name, With: key.with}
 		probe.Degree = &Degree{e.node, e.link.Relationship, directionFrom(e.link.Relationship, e.node)}
 		m.plan.Probes = append(m.plan.Probes, probe)
 	}

@@ -86,7 +86,9 @@ func (o *ordering) lengthBound(e ast.Expr, path *bind.PathUse, r *bind.Relations
 	if !ok {
 		return Bound{}, elementList{}
 	}
-	length, operator, limit := b.Left, b.Operator, b.Right
+	length := b.Left
+	operator := b.Operator
+	limit := b.Right
 	if argumentsOf(length, "length", "path_length", "size") == nil {
 		length, operator, limit = limit, mirror(operator), length
 	}

@@ -27,7 +27,9 @@ func (p *planner) countEnds(ops Pipeline, c *bind.Project) Pipeline {
 		if before == nil || !first.continues(before) || !p.ignores(c, before) {
 			break
 		}
-		first, at, hops = before, begins, slices.Insert(hops, 0, hopOf(before))
+		first = before
+		at = begins
+		hops = slices.Insert(hops, 0, hopOf(before))
 	}
 	return slices.Insert(ops, at, Op(&CountEnds{first, hops}))
 }

@@ -119,9 +119,11 @@ func (t *treeBuilder) rechecks(op, last Op) bool {
 	var keys []string
 	switch scan := last.(type) {
 	case *IndexScan:
-		symbol, keys = scan.symbol(), scan.used()
+		symbol = scan.symbol()
+		keys = scan.used()
 	case *HashJoin:
-		symbol, keys = scan.Node.Symbol, []string{scan.Property}
+		symbol = scan.Node.Symbol
+		keys = []string{scan.Property}
 	case *NodeByID, *DistinctNodes:
 		_, labels := op.(*NodeFilter)
 		_, filter := op.(*Filter)
@@ -206,13 +208,15 @@ func (t *treeBuilder) covered(o *IndexScan) (all, entries, distinct float64) {
 	if o.Relationship != nil {
 		all = t.types([]string{o.Over})
 		typ, known := t.graph.Type(o.Over)
-		if x, found = t.graph.Schema().RelationshipIndex(typ, keys); !known {
+		x, found = t.graph.Schema().RelationshipIndex(typ, keys)
+		if !known {
 			found = false
 		}
 	} else {
 		all = t.stats.label(o.Over)
 		label, known := t.graph.Label(o.Over)
-		if x, found = t.graph.Schema().NodeIndex(label, keys); !known {
+		x, found = t.graph.Schema().NodeIndex(label, keys)
+		if !known {
 			found = false
 		}
 	}
@@ -239,7 +243,8 @@ func (t *treeBuilder) labelled(node *bind.Node) float64 {
 
 // followed estimates how many matches a relationship pattern has from one node.
 func (t *treeBuilder) followed(o *Expand) float64 {
-	from, to := sideOf(o.Relationship, o.Reversed), sideOf(o.Relationship, !o.Reversed)
+	from := sideOf(o.Relationship, o.Reversed)
+	to := sideOf(o.Relationship, !o.Reversed)
 	degree := t.degree(from)
 	if t.scannedAll[o.From.Symbol] && t.labelOf(o.From) == "" {
 		degree = t.relationships(from, "") / max(1, t.stats.nodes())

@@ -21,7 +21,8 @@ type filled struct {
 }
 
 func (f *filled) add(l bind.Labels, created bool) {
-	f.created, f.unknown = f.created || created, f.unknown || len(l.Dynamic) > 0
+	f.created = f.created || created
+	f.unknown = f.unknown || len(l.Dynamic) > 0
 	for _, name := range l.Names {
 		if f.names == nil {
 			f.names = map[string]bool{}
@@ -42,9 +43,11 @@ func assumedSize(f fact, grows bool) float64 {
 
 // indexSize returns the entries and the distinct values of an index. Assumed entries come in pairs, unless the index is unique.
 func (s *statistics) indexSize(d graph.IndexDefinition) (entries, distinct float64) {
-	entries, distinct = s.entries(d.Name), s.distinct(d.Name)
+	entries = s.entries(d.Name)
+	distinct = s.distinct(d.Name)
 	if added := assumedFill - entries; added > 0 && s.filled[d.Entity].has(d.LabelsOrTypes[0]) {
-		if entries = assumedFill; d.OwningConstraint == "" {
+		entries = assumedFill
+		if d.OwningConstraint == "" {
 			added /= 2
 		}
 		distinct += added

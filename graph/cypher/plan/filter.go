@@ -50,7 +50,8 @@ func conjuncts(e ast.Expr) []ast.Expr {
 
 // gather collects the conditions of one part of the query graph.
 func (o *ordering) gather(index int) {
-	part, first := o.parts[index], len(o.filters)
+	part := o.parts[index]
+	first := len(o.filters)
 	if part.pattern != nil {
 		o.gatherInside(part.pattern)
 	}

@@ -43,7 +43,8 @@ func (o *ordering) hashJoin(node *bind.Node, scan Op) (best *HashJoin) {
 	}
 	try := func(join HashJoin) {
 		if o.computable(join.Probe) && !searches(join.Probe) && (best == nil || !o.varies(best.Probe) && o.varies(join.Probe)) {
-			join.Scan, join.Node = scan, node
+			join.Scan = scan
+			join.Node = node
 			best = &join
 		}
 	}

@@ -212,7 +212,8 @@ func (o *ordering) indexUse(x indexed, d graph.IndexDefinition) (*IndexScan, flo
 func (o *ordering) narrow(op *IndexScan, key string) {
 	symbol := op.symbol()
 	if list := o.in(symbol, key); list != nil && o.rules.has(RuleIndexIn) {
-		if op.In = list; o.rules.has(RuleIndexRange) {
+		op.In = list
+		if o.rules.has(RuleIndexRange) {
 			op.InFrom, op.InTo = o.bounds(symbol, key)
 		}
 		return

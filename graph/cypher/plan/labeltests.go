@@ -109,7 +109,8 @@ func (p *planner) labelTestOf(e ast.Expr) labelTest {
 	case *ast.Binary:
 		switch x.Operator {
 		case ast.OpOr:
-			a, b := p.labelTestOf(x.Left), p.labelTestOf(x.Right)
+			a := p.labelTestOf(x.Left)
+			b := p.labelTestOf(x.Right)
 			if a.labels != nil && b.labels != nil && a.of == b.of {
 				return labelTest{a.of, eitherLabel(a.labels, b.labels), a.onlyNode || b.onlyNode, a.onlyRelationship || b.onlyRelationship, a.partial || b.partial}
 			}

@@ -118,14 +118,16 @@ func (d *postponement) take(op Op) bool {
 }
 
 func (d *postponement) takeItems(o *Project) {
-	early, late := &Project{partial: o.partial, late: o.late}, &Project{partial: true, late: true}
+	early := &Project{partial: o.partial, late: o.late}
+	late := &Project{partial: true, late: true}
 	for _, item := range o.Items {
 		switch reads := d.slotsRead(item.Expr); {
 		case d.passedOn(item) != nil:
 			early.Items = append(early.Items, item)
 		case isVariable(item.Expr) && !d.needed[item.Out.Slot] && !d.inputs[item.Out.Slot]:
 			maps.Copy(d.copied, reads)
-			d.outputs[item.Out.Slot], late.Items = true, append(late.Items, item)
+			d.outputs[item.Out.Slot] = true
+			late.Items = append(late.Items, item)
 		case d.moves(reads, slotsOf(item.Out)):
 			late.Items = append(late.Items, item)
 		default:
@@ -134,7 +136,8 @@ func (d *postponement) takeItems(o *Project) {
 		}
 	}
 	if len(late.Items) > 0 {
-		d.late, early.partial = append(d.late, late), true
+		d.late = append(d.late, late)
+		early.partial = true
 	}
 	if len(early.Items) > 0 {
 		d.early = append(d.early, early)
@@ -216,7 +219,8 @@ func (p *planner) determinedKeys(c *bind.Project) (keys, determined []bind.Item)
 	if len(items) < 2 || !p.mayOmitWork(RulePushAggregates) {
 		return items, nil
 	}
-	entities, kept := map[int]bind.Item{}, slotSet{}
+	entities := map[int]bind.Item{}
+	kept := slotSet{}
 	for _, item := range items {
 		if of := p.symbolOf(item.Expr); of != nil && of.Type.Kinds&^fn.Entity == 0 {
 			entities[of.Slot], kept[item.Out.Slot] = bind.Item{Expr: item.Expr, Out: of}, true
@@ -233,7 +237,8 @@ func (p *planner) determinedKeys(c *bind.Project) (keys, determined []bind.Item)
 		determined = append(determined, item)
 		for _, slot := range slots {
 			if !kept[slot] { // a column of RETURN has another slot than its variable
-				kept[slot], keys = true, append(keys, entities[slot])
+				kept[slot] = true
+				keys = append(keys, entities[slot])
 			}
 		}
 	}

@@ -44,7 +44,8 @@ func MakeFrom(q *bind.Query, g *graph.Graph, basis Basis) *Plan {
 
 // MakePaced is MakeFrom with a checkpoint, which may be nil. The caller must defer bind.CatchStop.
 func MakePaced(q *bind.Query, g *graph.Graph, basis Basis, pace func() error) *Plan {
-	stats, rules := &statistics{graph: g, given: basis.Facts, work: bind.Checkpoints{Pace: pace}}, basis.Rules
+	stats := &statistics{graph: g, given: basis.Facts, work: bind.Checkpoints{Pace: pace}}
+	rules := basis.Rules
 	p := &planner{
 		work: bind.Checkpoints{Pace: pace}, query: q, stats: stats, rules: rules, settings: basis.Settings,
 		nested: nestedCounts{on: basis.refinements().has(RuleCountNested) && !q.Writes}, refinements: basis.refinements(),

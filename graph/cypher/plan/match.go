@@ -268,7 +268,9 @@ func (o *ordering) take(r *bind.Relationship, conditions *PathConditions) {
 	e := Expand{Relationship: r, From: r.Left, To: r.Right, Unique: unique}
 	e.Into = o.visited[r.Left] && o.visited[r.Right]
 	if !o.visited[r.Left] {
-		e.From, e.To, e.Reversed = r.Right, r.Left, true
+		e.From = r.Right
+		e.To = r.Left
+		e.Reversed = true
 	}
 	e.Direction = direction(r.Direction, e.Reversed)
 	if r.Body != nil {
@@ -282,7 +284,8 @@ func (o *ordering) take(r *bind.Relationship, conditions *PathConditions) {
 
 // distinctFrom notes that a relationship is matched now, and returns those that it must differ from.
 func (o *ordering) distinctFrom(r *bind.Relationship) []*bind.Relationship {
-	if o.done[r] = true; r.Shortest != ast.ShortestNone { // it takes no part in the uniqueness of relationships
+	o.done[r] = true
+	if r.Shortest != ast.ShortestNone { // it takes no part in the uniqueness of relationships
 		return nil
 	}
 	unique := slices.DeleteFunc(slices.Clone(o.taken), func(other *bind.Relationship) bool { return o.clause[other.Symbol] != o.clause[r.Symbol] })

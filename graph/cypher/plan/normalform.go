@@ -56,15 +56,20 @@ func (p *planner) normalMatch(m *bind.Match) *bind.Match {
 // clonePattern copies a pattern with its nodes and relationships. The bodies of quantified paths stay shared.
 func clonePattern(pattern *bind.Pattern) *bind.Pattern {
 	c := *pattern
-	c.Nodes, c.Relationships, c.Paths = nil, nil, nil
-	nodes, relationships := map[*bind.Node]*bind.Node{}, map[*bind.Relationship]*bind.Relationship{}
+	c.Nodes = nil
+	c.Relationships = nil
+	c.Paths = nil
+	nodes := map[*bind.Node]*bind.Node{}
+	relationships := map[*bind.Relationship]*bind.Relationship{}
 	for _, n := range pattern.Nodes {
 		nodes[n] = new(*n)
 		c.Nodes = append(c.Nodes, nodes[n])
 	}
 	for _, r := range pattern.Relationships {
 		own := new(*r)
-		own.Left, own.Right, relationships[r] = nodes[r.Left], nodes[r.Right], own
+		own.Left = nodes[r.Left]
+		own.Right = nodes[r.Right]
+		relationships[r] = own
 		c.Relationships = append(c.Relationships, own)
 	}
 	for _, path := range pattern.Paths {
@@ -196,7 +201,9 @@ func (p *planner) simplifyBinary(x *ast.Binary) ast.Expr {
 	case x.Operator != ast.OpAnd && x.Operator != ast.OpOr:
 		return x
 	}
-	left, right, decisive := p.simplify(x.Left), p.simplify(x.Right), x.Operator == ast.OpOr
+	left := p.simplify(x.Left)
+	right := p.simplify(x.Right)
+	decisive := x.Operator == ast.OpOr
 	switch {
 	case isBoolean(left, decisive), isBoolean(right, !decisive):
 		return left
@@ -238,7 +245,8 @@ func (p *planner) chosenOperand(e ast.Expr) ast.Expr {
 		results = args
 	} else if x, ok := e.(*ast.Case); ok && x.Subject == nil && x.Else != nil {
 		for _, a := range x.Alternatives {
-			tests, results = append(tests, a.When), append(results, a.Then)
+			tests = append(tests, a.When)
+			results = append(results, a.Then)
 		}
 		results = append(results, x.Else)
 	}

@@ -60,7 +60,8 @@ func reorderable(pattern *bind.Pattern) bool {
 // matches plans the MATCH with which clauses begin, together with those that follow it, and returns how many it has planned.
 func (p *planner) matches(ops Pipeline, clauses []bind.Clause) (Pipeline, int) {
 	first := clauses[0].(*bind.Match)
-	q, taken := single(first.Pattern, conjuncts(first.Where)), 1
+	q := single(first.Pattern, conjuncts(first.Where))
+	taken := 1
 	var projections Pipeline
 	if p.rules.has(RuleMergeClauses) && len(clauses) > 1 && p.mergeable(first) {
 		q.renamed = map[int]*bind.Symbol{}
@@ -201,7 +202,9 @@ const maxPulled = 16
 // pullConditions adds to a query graph those conditions of later clauses that concern only its own rows, and are cheap. They
 // also stay where they are.
 func (p *planner) pullConditions(q *queryGraph, later []bind.Clause) {
-	owned, firstSlot, grouped := q.owned(), p.query.Width, false
+	owned := q.owned()
+	firstSlot := p.query.Width
+	grouped := false
 	for symbol := range owned {
 		firstSlot = min(firstSlot, symbol.Slot)
 	}
@@ -220,7 +223,8 @@ func (p *planner) pullConditions(q *queryGraph, later []bind.Clause) {
 			if c.Returns || c.Skip != nil || c.Limit != nil {
 				return
 			}
-			where, grouped = c.Where, grouped || c.Aggregating || c.Distinct
+			where = c.Where
+			grouped = grouped || c.Aggregating || c.Distinct
 			p.addAliases(c.Items, available)
 		default:
 			return
@@ -307,7 +311,8 @@ func (q *queryGraph) combine(p *planner) {
 	if len(q.parts) == 1 {
 		return
 	}
-	q.pattern, q.clause = &bind.Pattern{}, map[*bind.Symbol]int{}
+	q.pattern = &bind.Pattern{}
+	q.clause = map[*bind.Symbol]int{}
 	nodes := map[*bind.Symbol]*bind.Node{}
 	for i, part := range q.parts {
 		if part.pattern == nil {
@@ -316,7 +321,8 @@ func (q *queryGraph) combine(p *planner) {
 		for _, n := range part.pattern.Nodes {
 			symbol := p.original(n.Symbol)
 			if nodes[symbol] == nil {
-				nodes[symbol], q.clause[symbol] = &bind.Node{Symbol: symbol, Bound: n.Bound}, i
+				nodes[symbol] = &bind.Node{Symbol: symbol, Bound: n.Bound}
+				q.clause[symbol] = i
 				q.pattern.Nodes = append(q.pattern.Nodes, nodes[symbol])
 			}
 			nodes[symbol].Labels = append(nodes[symbol].Labels, n.Labels...)
@@ -325,7 +331,8 @@ func (q *queryGraph) combine(p *planner) {
 		for _, r := range part.pattern.Relationships {
 			c := *r
 			c.Left, c.Right = nodes[p.original(r.Left.Symbol)], nodes[p.original(r.Right.Symbol)]
-			copies[r], q.clause[r.Symbol] = &c, i
+			copies[r] = &c
+			q.clause[r.Symbol] = i
 			q.pattern.Relationships = append(q.pattern.Relationships, &c)
 		}
 		for _, path := range part.pattern.Paths {

@@ -81,7 +81,8 @@ func (o *ordering) orderedUnion(x indexed, e ast.LabelExpr) (all orderedStart) {
 		if s.scan == nil || len(names) == 1 {
 			return s
 		}
-		union.Parts, all = append(union.Parts, Pipeline{s.scan}), orderedStart{x, union, all.rows + s.rows, all.ties + s.ties, all.lacking + s.lacking}
+		union.Parts = append(union.Parts, Pipeline{s.scan})
+		all = orderedStart{x, union, all.rows + s.rows, all.ties + s.ties, all.lacking + s.lacking}
 	}
 	return all
 }
@@ -97,15 +98,18 @@ func (o *ordering) orderedIndex(x indexed, over string) (best orderedStart) {
 		}
 		scan, rows := o.indexUse(x, d)
 		if scan == nil {
-			scan, rows = o.wholeIndex(x, over, d.Properties, true), count(over)
+			scan = o.wholeIndex(x, over, d.Properties, true)
+			rows = count(over)
 		}
 		if scan == nil || scan.sortedBy() != w.key || w.grouped && !scan.ordersAll() || best.scan != nil && rows >= best.rows {
 			continue
 		}
 		entries, distinct := o.stats.indexSize(d)
-		scan.Order, best = w.order, orderedStart{of: x, scan: scan, rows: max(rows, 1), ties: entries / distinct}
+		scan.Order = w.order
+		best = orderedStart{of: x, scan: scan, rows: max(rows, 1), ties: entries / distinct}
 		if scan.Nulls && w.order == Descending && entries < rows {
-			best.ties, best.lacking = max(best.ties, rows-entries), rows
+			best.ties = max(best.ties, rows-entries)
+			best.lacking = rows
 		}
 	}
 	return best
@@ -114,7 +118,8 @@ func (o *ordering) orderedIndex(x indexed, over string) (best orderedStart) {
 // from plans the query graph from a start, and then in the order of the text.
 func (o *ordering) from(start orderedStart) Pipeline {
 	o.begin()
-	if o.lastPart = len(o.parts) - 1; start.of.node != nil {
+	o.lastPart = len(o.parts) - 1
+	if start.of.node != nil {
 		o.startAt(start.of.node, start.scan)
 	} else {
 		o.startAtRelationship(start.of.relationship, start.scan)
@@ -142,7 +147,8 @@ func (p *planner) planInOrder(q *queryGraph) Pipeline {
 			return other.ops
 		}
 	}
-	if o.from(start); !o.prefersOrdered(start, other, total) {
+	o.from(start)
+	if !o.prefersOrdered(start, other, total) {
 		return other.ops
 	}
 	if scan, ok := start.scan.(*IndexScan); ok && scan.Node != nil && !p.query.Writes {
@@ -166,7 +172,9 @@ func reaching(ops Pipeline, node *bind.Node, harmless func(Op) Op) (way Pipeline
 			if way == nil || o.Into {
 				return nil
 			}
-			if way, expanded = append(way, o), true; o.To.Symbol == node.Symbol {
+			way = append(way, o)
+			expanded = true
+			if o.To.Symbol == node.Symbol {
 				return way
 			}
 		default:
@@ -236,7 +244,8 @@ func (o *ordering) prefersOrdered(start orderedStart, other planned, total float
 		Fact: Fact{Kind: uint8(key.kind), Name: key.name, Number: 1},
 	}
 	if is[*IndexScan](rival) || is[*TypedIndexScan](rival) {
-		probe.Page.Rival, probe.Page.RivalCandidates = rival, other.starts*whole/other.rows/total
+		probe.Page.Rival = rival
+		probe.Page.RivalCandidates = other.starts * whole / other.rows / total
 	}
 	o.plan.Probes = append(o.plan.Probes, probe)
 	return false
@@ -244,7 +253,8 @@ func (o *ordering) prefersOrdered(start orderedStart, other planned, total float
 
 // wholeCost prices the steps of the ordering if its ordered start is read to the end.
 func (o *ordering) wholeCost(start orderedStart) float64 {
-	m, access := newCostModel(o.orderingOf(o.queryGraph)), accessCost{rows: start.rows, each: start.rows * scanCost, scans: true}
+	m := newCostModel(o.orderingOf(o.queryGraph))
+	access := accessCost{rows: start.rows, each: start.rows * scanCost, scans: true}
 	if start.of.relationship != nil {
 		access.each = start.rows * takeCost
 	}

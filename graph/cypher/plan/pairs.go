@@ -118,7 +118,8 @@ func (k *counting) separate(list []limb, condition int) bool {
 	endingAt := func(node *bind.Node) int {
 		return slices.IndexFunc(list, func(l limb) bool { return l.ends[1-l.from] == k.bits[node.Symbol] })
 	}
-	left, right := endingAt(s.left), endingAt(s.right)
+	left := endingAt(s.left)
+	right := endingAt(s.right)
 	at := max(left, right)
 	if at < 0 {
 		return false

@@ -49,8 +49,10 @@ func (p *planner) prefilter(call *Call) *Prefilter {
 		if p.draws(e) || slices.ContainsFunc(p.used(e, nil), otherColumn) {
 			continue
 		}
-		f.Checks, where = append(f.Checks, i), append(where, e)
-		if f.EachCost += conditionCost; searches(e) {
+		f.Checks = append(f.Checks, i)
+		where = append(where, e)
+		f.EachCost += conditionCost
+		if searches(e) {
 			f.EachCost += patternCost
 		}
 	}
@@ -83,7 +85,9 @@ func (p *planner) nodePrefilter(f *Prefilter, label ast.LabelExpr, where []ast.E
 	cost, counted := rows*f.EachCost, !isScan(op)
 	for _, s := range newCostModel(o).semiJoins() {
 		if total := s.semi.cost + s.semi.rows*f.EachCost; total < cost {
-			op, cost, counted = s.semi.op, total, false
+			op = s.semi.op
+			cost = total
+			counted = false
 		}
 	}
 	if counted {

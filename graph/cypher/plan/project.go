@@ -63,7 +63,8 @@ func (p *planner) sort(ops Pipeline, c *bind.Project, needed window) (sorted, la
 		}
 	}
 	if p.rules.has(RuleTopK) && needed.limit != nil && !needed.open {
-		s.Skip, s.Limit = needed.skip, needed.limit
+		s.Skip = needed.skip
+		s.Limit = needed.limit
 		ops, late = p.postpone(ops, s)
 		ops = p.skipWorse(p.cutoff(ops, c.OrderBy), c.OrderBy[0])
 	}

@@ -109,7 +109,8 @@ func Overlap(a, b *bind.Relationship) bool {
 	if a.Body != nil {
 		return slices.ContainsFunc(a.Body.Relationships, func(step *bind.Relationship) bool { return Overlap(step, b) })
 	}
-	first, second := typeNames(a), typeNames(b)
+	first := typeNames(a)
+	second := typeNames(b)
 	return first == nil || second == nil || slices.ContainsFunc(first, func(name string) bool { return slices.Contains(second, name) })
 }
 

@@ -23,7 +23,8 @@ func isRecheck(op Op) bool { _, ok := op.(*Recheck); return ok }
 func (o *ordering) place(c *condition) Op {
 	c.placed = true
 	if o.mayRaise(c) && !o.draws(c.reads()) {
-		if c.undecided = !o.parts[c.part].copied; !c.undecided {
+		c.undecided = !o.parts[c.part].copied
+		if !c.undecided {
 			c.markMoved()
 		}
 	}
@@ -60,7 +61,8 @@ func (o *ordering) recheck(lastPart int) {
 	var due []*condition
 	for _, c := range o.filters {
 		if c.undecided && c.part <= lastPart {
-			c.undecided, due = false, append(due, c)
+			c.undecided = false
+			due = append(due, c)
 		}
 	}
 	if len(due) == 0 || len(due) == 1 && o.ops[len(o.ops)-1] == due[0].op() { // nothing else can drop the row

@@ -63,7 +63,8 @@ func quantifierText(r *bind.Relationship) string {
 func (o *ordering) repeat(e Expand) {
 	r := e.Relationship
 	body, waiting := o.repetition(r, e.Reversed)
-	o.ops, o.filters = append(o.ops, o.repeating(e, body)), append(o.filters, waiting...)
+	o.ops = append(o.ops, o.repeating(e, body))
+	o.filters = append(o.filters, waiting...)
 	o.bindNodeOnce(e.To)
 	o.bindRelationship(r)
 	if len(r.Groups) > 0 {

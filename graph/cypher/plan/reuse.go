@@ -25,7 +25,8 @@ func (p *Plan) AppendFactsOf(key []byte, g *graph.Graph, given []Fact, read *[]F
 	s := statistics{graph: g, given: given}
 	for i := range p.facts {
 		f := s.read(p.facts[i].factKey)
-		if key = f.appendValue(key); read != nil {
+		key = f.appendValue(key)
+		if read != nil {
 			*read = f.appendSent(*read)
 		}
 	}
@@ -63,6 +64,9 @@ func (p *Plan) HasFactsOf(other *Plan) bool {
 // RunsLike reports whether two plans of a query differ in nothing but their facts.
 func (p *Plan) RunsLike(other *Plan) bool {
 	a, b := *p, *other
-	a.facts, a.basis, b.facts, b.basis = nil, Basis{}, nil, Basis{}
+	a.facts = nil
+	a.basis = Basis{}
+	b.facts = nil
+	b.basis = Basis{}
 	return p.basis.SameButForFacts(&other.basis) && reflect.DeepEqual(&a, &b)
 }

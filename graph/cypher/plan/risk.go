@@ -49,7 +49,8 @@ func (m *costModel) priceIn(s scenario, c candidate, k *counting) candidate {
 	defer func() { m.weighed = estimated }()
 	m.weighed = slices.Clone(estimated)
 	for _, i := range s.conditions {
-		m.weighed[i].share, m.weighed[i].varied = s.share, true
+		m.weighed[i].share = s.share
+		m.weighed[i].varied = true
 	}
 	p := m.begin()
 	for _, step := range c.steps() {
@@ -60,8 +61,10 @@ func (m *costModel) priceIn(s scenario, c candidate, k *counting) candidate {
 
 // choose returns the cheapest order that is bearable if the estimates are wrong.
 func (m *costModel) choose(written *partial) candidate {
-	k, semis := new(m.counting()), m.semiJoins()
-	start, base := written.first(), m.complete(written, k)
+	k := new(m.counting())
+	semis := m.semiJoins()
+	start := written.first()
+	base := m.complete(written, k)
 	probed := m.probedConditions(start)
 	bearable := m.bearable(base, k, probed)
 	best := m.search(written, k, semis, bearable)
@@ -82,7 +85,8 @@ func (m *costModel) choose(written *partial) candidate {
 	if kept.total > max(least, best.total) {
 		probe := m.probe(start.last, probed)
 		breakEven := start.rows * max(0, best.total-least) / (kept.total - least)
-		probe.Rows, probe.Candidates = uint64(breakEven)+1, uint64(min(best.total/scanCost, maxEstimate))
+		probe.Rows = uint64(breakEven) + 1
+		probe.Candidates = uint64(min(best.total/scanCost, maxEstimate))
 		probe.Fact = Fact{Kind: uint8(key.kind), Name: key.name, Number: 1}
 		m.plan.Probes = append(m.plan.Probes, probe)
 	}
@@ -217,7 +221,8 @@ func (o *ordering) cautiousAccess(symbol *bind.Symbol, cheapest func(*ordering) 
 	}
 	if scan, ok := written.(*IndexScan); ok && (scan.From != nil || scan.To != nil) { // a later clause may close an open range
 		from, to := o.bounds(symbol, scan.Keys[scan.fixed()])
-		scan.From, scan.To = cmp.Or(scan.From, from), cmp.Or(scan.To, to)
+		scan.From = cmp.Or(scan.From, from)
+		scan.To = cmp.Or(scan.To, to)
 	}
 	return written, expected
 }

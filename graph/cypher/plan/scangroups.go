@@ -25,7 +25,8 @@ type ScanGroups struct {
 }
 
 func (o *ScanGroups) line() string {
-	text, by := "ScanGroups "+name(o.From.Symbol), []string{}
+	text := "ScanGroups " + name(o.From.Symbol)
+	by := []string{}
 	if o.ByFrom {
 		by = append(by, "labels("+name(o.From.Symbol)+")")
 	}
@@ -58,7 +59,8 @@ func (q *queryGraph) scanGroups(p *planner, planned Pipeline, later []bind.Claus
 	if !p.refinements.has(RuleScanGroups) || !p.mayOmitWork(RulePushAggregates) || p.query.Writes || q.preceded || q.wanted != nil || len(q.parts) > 1 || !isBareHop(q.pattern) {
 		return nil
 	}
-	scan, where := groupedScanFor(q.pattern, planned[0]), q.parts[0].where
+	scan := groupedScanFor(q.pattern, planned[0])
+	where := q.parts[0].where
 	// Of several conditions, each may keep a row from the error of another.
 	if scan == nil || len(where) > 1 && slices.ContainsFunc(where, not(p.isTotalCondition)) || slices.ContainsFunc(where, bind.HasGuard) {
 		return nil
@@ -208,7 +210,8 @@ func (g *groupReads) see(n ast.Node) bool {
 			return false
 		}
 	case *ast.Property:
-		of, r := g.symbolOf(x.Target), g.scan.Relationship
+		of := g.symbolOf(x.Target)
+		r := g.scan.Relationship
 		if of != nil && r != nil && of.Slot == r.Symbol.Slot && x.Key.Text != "" && (g.scan.Property == "" || g.scan.Property == x.Key.Text) {
 			g.scan.Property = x.Key.Text
 			g.grouped = true

@@ -63,7 +63,8 @@ func (o *ordering) moveInside(s *Search, r *bind.Relationship) {
 	if !o.searchesInside() {
 		return
 	}
-	path, longBody := &bind.PathUse{}, r.Body != nil && s.Step == nil
+	path := &bind.PathUse{}
+	longBody := r.Body != nil && s.Step == nil
 	if at := slices.IndexFunc(o.pattern.Paths, func(p *bind.PathUse) bool { return slices.Contains(p.Relationships, r) }); at >= 0 {
 		path = o.pattern.Paths[at]
 	}
@@ -77,13 +78,16 @@ func (o *ordering) moveInside(s *Search, r *bind.Relationship) {
 			test.Moved, total = true, o.isTotalCondition(test.Expr.Where)
 			s.Elements = append(s.Elements, test)
 		} else if bound, of := o.lengthBound(c.expr, path, r); of.symbol != nil && !longBody {
-			s.Lengths, list = append(s.Lengths, bound), of
+			s.Lengths = append(s.Lengths, bound)
+			list = of
 		} else {
 			continue
 		}
 		if list.exact && (total || !longBody) {
-			c.placed, c.undecided = true, !total
-			s.decided, s.rechecked = append(s.decided, list.symbol), s.rechecked || !total
+			c.placed = true
+			c.undecided = !total
+			s.decided = append(s.decided, list.symbol)
+			s.rechecked = s.rechecked || !total
 		}
 	}
 }
@@ -99,7 +103,8 @@ func (o *ordering) dependsOnRow(s *Search, e *Expand) bool {
 	var own []*bind.Symbol
 	var read []ast.Expr
 	for _, test := range s.Elements {
-		own, read = append(own, test.Variable), append(read, test.Expr.Where)
+		own = append(own, test.Variable)
+		read = append(read, test.Expr.Where)
 	}
 	for _, test := range r.Properties {
 		read = append(read, test.Value)

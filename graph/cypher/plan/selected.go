@@ -76,7 +76,8 @@ func (o *ordering) selected() Pipeline {
 	o.ops = append(o.ops, o.conditionsOn(nil, true)...)
 	if !o.visited[to] && o.rules.has(RuleBothEnds) {
 		op, cost := o.access(to)
-		s.Targets, s.TargetCost = Pipeline{op}, cost
+		s.Targets = Pipeline{op}
+		s.TargetCost = cost
 	}
 	checks := map[*bind.Node]Pipeline{}
 	for _, node := range o.pattern.Nodes {
@@ -119,7 +120,8 @@ func (o *ordering) leg(r *bind.Relationship, reversed bool, checks map[*bind.Nod
 	if reversed {
 		leg.To = r.Left
 	}
-	leg.Known, leg.Check = o.visited[leg.To], checks[leg.To]
+	leg.Known = o.visited[leg.To]
+	leg.Check = checks[leg.To]
 	var waiting []*condition
 	leg.Forward, waiting = o.repetition(r, reversed)
 	leg.Backward, _ = o.repetition(r, !reversed)
@@ -155,7 +157,8 @@ func (o *ordering) elementTests() *PathConditions {
 			continue
 		}
 		if _, ofPath := test.Expr.List.(*ast.FunctionCall); ofPath || len(j.Path.Relationships) == 1 {
-			c.placed, j.Elements = true, append(j.Elements, test)
+			c.placed = true
+			j.Elements = append(j.Elements, test)
 		}
 	}
 	return j

@@ -75,7 +75,8 @@ func (p *planner) unbound(inner *bind.Match, node *bind.Node) *queryGraph {
 		return nil
 	}
 	found := q.pattern.Nodes[at]
-	found.Bound, found.Labels = false, append(found.Labels, node.Labels...)
+	found.Bound = false
+	found.Labels = append(found.Labels, node.Labels...)
 	o := p.orderingOf(q)
 	if slices.ContainsFunc(o.filters, not(o.mayPrecede)) {
 		return nil

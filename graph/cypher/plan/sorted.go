@@ -66,7 +66,8 @@ func (p *planner) extremes(ops Pipeline, c *bind.Project) Pipeline {
 		if len(part) == len(ops) {
 			return ops
 		}
-		u.Parts, u.Bound.Parts = append(u.Parts, part), append(u.Bound.Parts, &bind.Part{Out: out})
+		u.Parts = append(u.Parts, part)
+		u.Bound.Parts = append(u.Bound.Parts, &bind.Part{Out: out})
 	}
 	return Pipeline{&CallSubquery{Clause: &bind.CallSubquery{Query: u.Bound, Returns: true}, Inner: u}}
 }
@@ -159,7 +160,9 @@ func (p *planner) scanInOrder(ops Pipeline, keys []property, how orderedScan) bo
 		if first.symbol() != keys[0].symbol || !first.ordersAll() || !slices.Equal(first.Keys[len(first.Equal):], without(names, first.Keys[:len(first.Equal)])) {
 			return false
 		}
-		first.Order, first.Nulls = how.order, first.Nulls && how.nulls // an earlier ORDER BY may have asked for them
+		// an earlier ORDER BY may have asked for them
+		first.Order = how.order
+		first.Nulls = first.Nulls && how.nulls
 		return true
 	case *LabelScan:
 		if first.Hinted {

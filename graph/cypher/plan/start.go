@@ -12,7 +12,8 @@ import (
 //
 // The labels and conditions of later clauses may find that start faster, but do not choose it: that is left to the search for a join order.
 func (o *ordering) start() bool {
-	own, nodes := o.upTo(o.lastPart), o.pattern.Nodes
+	own := o.upTo(o.lastPart)
+	nodes := o.pattern.Nodes
 	if o.lastPart < len(o.parts)-1 && !o.parts[0].copied { // a semi-join is not written
 		nodes = o.unknownAsWritten()
 	}
@@ -60,7 +61,9 @@ func (o *ordering) cheapest(nodes []*bind.Node) (best *bind.Node, bestOp Op, cos
 			c /= spanShare // a page's cursor only implies this range, which may hold everything
 		}
 		if best == nil || o.rules.has(RuleStartByCounts) && c < cost {
-			best, bestOp, cost = node, op, c
+			best = node
+			bestOp = op
+			cost = c
 		}
 	}
 	return best, bestOp, cost
@@ -74,10 +77,12 @@ func (o *ordering) startAt(node *bind.Node, op Op) {
 	if join := o.hashJoin(node, op); join != nil && (len(o.ops) > 0 || o.preceded || o.varies(join.Probe)) && !hinted(op) {
 		op = join
 	}
-	if op = o.guardedSeeks(node, op); is[*Choose](op) {
+	op = o.guardedSeeks(node, op)
+	if is[*Choose](op) {
 		label = "" // its seeks may use another
 	}
-	o.ops, o.steps = append(o.ops, op), append(o.steps, step{node: node})
+	o.ops = append(o.ops, op)
+	o.steps = append(o.steps, step{node: node})
 	o.bindNodeBy(node, label)
 }
 
@@ -87,7 +92,8 @@ func hinted(op Op) bool {
 }
 
 func (o *ordering) startAtRelationship(r *bind.Relationship, scan Op) {
-	o.ops, o.steps = append(o.ops, scan), append(o.steps, step{relationship: r, starts: true})
+	o.ops = append(o.ops, scan)
+	o.steps = append(o.steps, step{relationship: r, starts: true})
 	o.takeEnds(r, o.distinctFrom(r))
 }
 
@@ -101,7 +107,9 @@ func (o *ordering) relationshipStart(nodeCost float64) (Op, *bind.Relationship) 
 	var of *bind.Relationship
 	try := func(r *bind.Relationship, op Op, count, against float64) {
 		if cost := relationshipFactor * count; cost < against {
-			best, of, nodeCost = op, r, cost
+			best = op
+			of = r
+			nodeCost = cost
 		}
 	}
 	for _, r := range o.pattern.Relationships {
@@ -157,7 +165,8 @@ func (o *ordering) typeScan(r *bind.Relationship) (*TypeScan, float64) {
 	if !plain || len(names) == 0 {
 		return nil, 0
 	}
-	scan, count := &TypeScan{Relationship: r}, 0.0
+	scan := &TypeScan{Relationship: r}
+	count := 0.0
 	seen := map[string]bool{}
 	for _, name := range names {
 		if seen[name.Text] {
@@ -185,7 +194,8 @@ func (o *ordering) cheapestAccess(node *bind.Node) (Op, float64) {
 	for _, name := range names {
 		count := o.stats.label(name)
 		if o.rules.has(RuleLabelScan) && (count < cost || isAll(op)) {
-			op, cost = &LabelScan{Node: node, Label: name}, count
+			op = &LabelScan{Node: node, Label: name}
+			cost = count
 		}
 		if index, c := o.index(ofNode(node), name, count); index != nil && c < cost {
 			op, cost = index, c
@@ -243,7 +253,8 @@ func (o *ordering) dynamicScan(node *bind.Node) Op {
 			for _, c := range o.filters {
 				for _, of := range o.requires(c) {
 					if value := o.equal(node.Symbol, of.key); of.symbol == node.Symbol && value != nil && o.rules.has(RuleIndexSeek) {
-						scan.Keys, scan.Values = append(scan.Keys, of.key), append(scan.Values, value)
+						scan.Keys = append(scan.Keys, of.key)
+						scan.Values = append(scan.Values, value)
 					}
 				}
 			}

@@ -179,7 +179,8 @@ func coarse(n uint64) uint64 {
 
 // readFact reads a fact from a graph.
 func readFact(g *graph.Graph, key factKey) fact {
-	l, name := fact{factKey: key}, key.name
+	l := fact{factKey: key}
+	name := key.name
 	switch key.kind {
 	case factRelationships:
 		l.number = g.Meta().Relationships

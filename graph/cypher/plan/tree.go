@@ -46,7 +46,8 @@ func (p *Plan) Tree(g *graph.Graph, measure Measure, spend Spend) (*Node, error)
 	child := t.union(p.Root, 1, nil)
 	root.EstimatedRows = child.EstimatedRows
 	if measure != nil {
-		root.Measured, root.Rows = true, child.Rows
+		root.Measured = true
+		root.Rows = child.Rows
 	}
 	if p.Query.Mode == ast.ModeExplain || len(p.Query.Columns) == 0 { // the query's columns are not those of the plan's rows
 		root.Details = strings.Join(root.Identifiers, ", ")
@@ -92,7 +93,8 @@ func (t *treeBuilder) union(u *Union, rows float64, names []string) *Node {
 	for _, part := range u.Parts {
 		child := t.pipeline(part, rows, names)
 		n.EstimatedRows += child.EstimatedRows
-		n.Measured, n.Rows = child.Measured, n.Rows+child.Rows
+		n.Measured = child.Measured
+		n.Rows += child.Rows
 		n.Children = append(n.Children, child)
 	}
 	return n

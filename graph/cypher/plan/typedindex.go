@@ -54,9 +54,13 @@ func (o *ordering) typedIndexUse(x indexed, d graph.IndexDefinition) (Op, float6
 	entries, distinct := o.stats.indexSize(d)
 	each := entries / distinct
 	if value := o.equal(of.symbol, of.key); value != nil {
-		op.Test, op.Args, op.rows = TypedSeek, []ast.Expr{value}, each
+		op.Test = TypedSeek
+		op.Args = []ast.Expr{value}
+		op.rows = each
 	} else if list := o.in(of.symbol, of.key); list != nil {
-		op.Test, op.Args, op.rows = TypedIn, []ast.Expr{list}, inFactor*each
+		op.Test = TypedIn
+		op.Args = []ast.Expr{list}
+		op.rows = inFactor * each
 	} else {
 		op.Test, op.Args = find(of)
 		op.rows = entries * prefixShare

@@ -50,13 +50,15 @@ func (u *cheapestUnion) try(alternatives int, find func(i int) (Op, float64)) {
 	if alternatives < 2 || alternatives > maxAlternatives {
 		return
 	}
-	op, total := &DistinctNodes{Node: u.of.node, Relationship: u.of.relationship}, float64(unionOverhead)
+	op := &DistinctNodes{Node: u.of.node, Relationship: u.of.relationship}
+	total := float64(unionOverhead)
 	for i := 0; i < alternatives && total < u.cost; i++ {
 		part, rows := find(i)
 		if part == nil {
 			return
 		}
-		op.Parts, total = append(op.Parts, Pipeline{part}), total+unionFactor*max(rows, 1)
+		op.Parts = append(op.Parts, Pipeline{part})
+		total += unionFactor * max(rows, 1)
 	}
 	if total < u.cost {
 		u.best, u.cost = op, total
@@ -138,7 +140,8 @@ func (o *ordering) under(alternative ast.Expr) *ordering {
 // alone returns an ordering that finds one alternative under some conditions.
 func (o *ordering) alone(filters []*condition) *ordering {
 	one := *o
-	one.filters, one.alternative = filters, true
+	one.filters = filters
+	one.alternative = true
 	return &one
 }
 

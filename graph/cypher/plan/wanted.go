@@ -26,7 +26,8 @@ func (p *planner) windowOf(c *bind.Project, later []bind.Clause) window {
 			if next.Aggregating || len(next.OrderBy) > 0 {
 				return window{}
 			}
-			if open = open || next.Distinct; next.Limit != nil {
+			open = open || next.Distinct
+			if next.Limit != nil {
 				return window{next.Skip, next.Limit, open}
 			}
 			open = open || next.Skip != nil || next.Where != nil
@@ -79,12 +80,14 @@ func (p *planner) orderWanted(projections Pipeline, later []bind.Clause) *wanted
 			of, order := p.extremeOf(c.Aggregates[0], projections)
 			return &wantedOrder{property: of, order: order, window: window{limit: &ast.IntegerLiteral{Value: 1}}, grouped: true}
 		}
-		if projections = append(slices.Clip(projections), &Project{Items: c.Items}); c.Aggregating {
+		projections = append(slices.Clip(projections), &Project{Items: c.Items})
+		if c.Aggregating {
 			groupings = append(groupings, c.Items)
 		}
 		if len(c.OrderBy) > 0 {
 			w := &wantedOrder{property: p.origin(c.OrderBy[0].Expr, projections), window: p.windowOf(c, later[i+1:]), order: order(c.OrderBy[0].Descending)}
-			w.grouped, w.ties = groupings != nil, groupings != nil || len(c.OrderBy) > 1
+			w.grouped = groupings != nil
+			w.ties = groupings != nil || len(c.OrderBy) > 1
 			merges := func(keys []bind.Item) bool { return !p.hasVariable(keys, w.symbol) }
 			if w.symbol == nil || w.limit == nil || w.open || len(groupings) > 1 && slices.ContainsFunc(groupings, merges) {
 				return nil

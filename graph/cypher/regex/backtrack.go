@@ -83,7 +83,8 @@ func (b *backtracker) each(text string, charge func(int) error, visit func(m Mat
 			if err := charge(0); err != nil {
 				return err
 			}
-			if n++; n <= visited { // with a smaller stack
+			n++
+			if n <= visited { // with a smaller stack
 				continue
 			}
 			start, length := m.ByteRange()

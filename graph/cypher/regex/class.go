@@ -47,13 +47,15 @@ const anyCharacter = `[\s\S]`
 
 // class reads a class after its opening bracket.
 func (t *translator) class() (c class, err error) {
-	if t.classes++; t.classes > maxClassDepth {
+	t.classes++
+	if t.classes > maxClassDepth {
 		return c, fmt.Errorf("classes are nested deeper than %d", maxClassDepth)
 	}
 	defer func() { t.classes-- }()
 	c.negated = t.accept("^")
 	for first, into := true, &c; err == nil; first = false {
-		switch t.skipComments(); {
+		t.skipComments()
+		switch {
 		case t.at >= len(t.in):
 			return c, errors.New("missing ]")
 		case !first && t.accept("]"):
@@ -120,7 +122,8 @@ func (t *translator) addRange(c *class, low, high rune) {
 func isLetter(char rune) bool { return char|0x20 >= 'a' && char|0x20 <= 'z' }
 
 func appendRange(dst []byte, low, high rune) []byte {
-	if dst = appendCharacter(dst, low); high != low {
+	dst = appendCharacter(dst, low)
+	if high != low {
 		dst = appendCharacter(append(dst, '-'), high)
 	}
 	return dst

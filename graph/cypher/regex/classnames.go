@@ -55,7 +55,8 @@ var separators = strings.NewReplacer(" ", "", "_", "", "-", "")
 // addNamed adds the class of \p{name} or \P{name}.
 func (t *translator) addNamed(c *class, name string, negated bool) error {
 	name, inverted := strings.CutPrefix(name, "^") // as in Go
-	inside, negated := t.named(name), negated != inverted
+	inside := t.named(name)
+	negated = negated != inverted
 	if t.ignoreCase {
 		switch inside {
 		case "a-z", "A-Z":

@@ -20,7 +20,8 @@ func (t *translator) escaped(c *class) (char rune, single bool, err error) {
 	if t.at >= len(t.in) {
 		return 0, false, errors.New("trailing backslash")
 	}
-	switch char = t.rune(); {
+	char = t.rune()
+	switch {
 	case controls[char] != 0:
 		char = controls[char]
 	case isLetter(char) && shorthands[char|0x20] != "":

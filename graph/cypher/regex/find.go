@@ -89,7 +89,8 @@ func (f *Finder) EachWithin(text string, charge func(bytes int) error, visit fun
 		expression, begin := f.first, 0
 		if from > 0 {
 			_, width := utf8.DecodeLastRuneInString(text[:from])
-			expression, begin = f.next, from-width
+			expression = f.next
+			begin = from - width
 		}
 		found, err := expression.Find(text[begin:], charge)
 		if err != nil || found == nil {
@@ -106,7 +107,8 @@ func (f *Finder) EachWithin(text string, charge func(bytes int) error, visit fun
 		if err := visit(m); err != nil {
 			return err
 		}
-		if from = m.End; m.Start == m.End {
+		from = m.End
+		if m.Start == m.End {
 			_, width := utf8.DecodeRuneInString(text[from:])
 			from += max(1, width)
 		}

@@ -132,7 +132,9 @@ func (t *translator) next() error {
 		}
 		t.out.WriteByte(')')
 		last := t.groups[len(t.groups)-1]
-		t.atom, t.flags, t.groups = last.start, last.outer, t.groups[:len(t.groups)-1]
+		t.atom = last.start
+		t.flags = last.outer
+		t.groups = t.groups[:len(t.groups)-1]
 	case '|':
 		t.out.WriteByte('|')
 		t.atom = -1
@@ -149,7 +151,8 @@ func (t *translator) next() error {
 		if !closed || strings.Trim(counts, "0123456789,") != "" {
 			return fmt.Errorf("the { at position %d does not start a quantifier: write \\{", t.at-1)
 		}
-		if t.at += len(counts) + 1; t.atom < 0 { // Java repeats nothing
+		t.at += len(counts) + 1
+		if t.atom < 0 { // Java repeats nothing
 			t.operand("(?:)")
 		}
 		return t.quantifier("{" + counts + "}")
@@ -166,7 +169,8 @@ func (t *translator) operand(text string) {
 
 func (t *translator) literal(char rune) {
 	var c class
-	if t.addRange(&c, char, char); t.foldsASCII() && isLetter(char) {
+	t.addRange(&c, char, char)
+	if t.foldsASCII() && isLetter(char) {
 		t.operand(c.group())
 	} else {
 		t.operand(string(c.plain))
@@ -186,7 +190,8 @@ func (t *translator) dot() {
 
 // anchor writes one of two forms.
 func (t *translator) anchor(exact, oneLine string) {
-	if t.anchors = true; t.oneLine {
+	t.anchors = true
+	if t.oneLine {
 		exact = oneLine
 	}
 	t.operand("(?:" + exact + ")")
@@ -205,7 +210,8 @@ func (t *translator) lineStart() {
 
 // lineEnd matches at the end of the text and before the end of a line: of any line, or of the last. \r\n is one end.
 func (t *translator) lineEnd(anyLine bool) {
-	ends, last := `(?!(?<=\r)\n)(?=(?:\r\n|[`+lineEnds+`])`, `\z)`
+	ends := `(?!(?<=\r)\n)(?=(?:\r\n|[` + lineEnds + `])`
+	last := `\z)`
 	if t.unixLines {
 		ends = `(?=\n`
 	}
@@ -224,8 +230,10 @@ func (t *translator) openGroup() error {
 	if len(t.groups) >= maxGroupDepth {
 		return fmt.Errorf("groups are nested deeper than %d", maxGroupDepth)
 	}
-	group, opening := openGroup{t.out.Len(), t.flags}, t.at-1
-	switch t.atom = -1; {
+	group := openGroup{t.out.Len(), t.flags}
+	opening := t.at - 1
+	t.atom = -1
+	switch {
 	case !t.accept("?"):
 		t.captures++
 		t.out.WriteByte('(')
@@ -284,7 +292,8 @@ func (t *translator) quantifier(text string) error {
 	if t.atom < 0 {
 		return fmt.Errorf("nothing precedes %s", text)
 	}
-	switch t.skipComments(); {
+	t.skipComments()
+	switch {
 	case t.accept("?"):
 		t.out.WriteString(text + "?")
 	case t.accept("+"):
@@ -336,7 +345,8 @@ func (t *translator) escape() error {
 }
 
 func (t *translator) backReference(text string) {
-	if t.backtracks = true; t.foldsASCII() {
+	t.backtracks = true
+	if t.foldsASCII() {
 		t.operand("(?i:" + text + ")")
 	} else {
 		t.operand("(?:" + text + ")")

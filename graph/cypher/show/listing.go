@@ -61,7 +61,8 @@ func (s source[T]) listing(name string, keep func(T) bool) *Listing {
 	l := &Listing{Name: name, Schema: s.schema, Graph: s.graph}
 	for i, column := range s.columns {
 		l.Columns = append(l.Columns, column.name)
-		if l.Starred = append(l.Starred, i); column.brief {
+		l.Starred = append(l.Starred, i)
+		if column.brief {
 			l.Brief = append(l.Brief, i)
 		}
 	}

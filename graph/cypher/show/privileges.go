@@ -26,7 +26,8 @@ var grants = []struct{ needs, also, unless, action, resource string }{
 }
 
 func ownPrivileges(d fn.Deployment) (all []privilege) {
-	user, databases := d.User(), d.Databases()
+	user := d.User()
+	databases := d.Databases()
 	for _, g := range grants {
 		if !d.Permits(g.needs) || g.also != "" && !d.Permits(g.also) || d.Permits(g.unless) {
 			continue

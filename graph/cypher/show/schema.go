@@ -195,7 +195,8 @@ func targetOf(entity graph.EntityKind, over, properties []string) ast.Target {
 		t.Labels = append(t.Labels, ast.Name{Text: name})
 	}
 	if entity == graph.RelationshipEntity {
-		t.Entity, t.Variable.Name = ast.EntityRelationship, "r"
+		t.Entity = ast.EntityRelationship
+		t.Variable.Name = "r"
 	}
 	for _, name := range properties {
 		t.Properties = append(t.Properties, ast.Name{Text: name})

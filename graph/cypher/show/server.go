@@ -128,7 +128,8 @@ func terminate(c *fn.Context, ids []string, yield func([]value.Value) error) (er
 	for _, id := range ids {
 		user, message := "", "Transaction not found."
 		if slices.Contains(ended, id) {
-			user, message = c.Server.User(), "Transaction terminated."
+			user = c.Server.User()
+			message = "Transaction terminated."
 		}
 		if err := yield([]value.Value{value.String(id), textOrNull(user), value.String(message)}); err != nil {
 			return err

@@ -44,7 +44,8 @@ func (p *partition) detours() error {
 
 // inCorridor offers the paths of a length, which the radii of a search and its other must add up to.
 func (p *partition) inCorridor(near *frontier, length int) error {
-	before, after := p.Route.frontier(true, taken{}), p.Route.frontier(false, taken{})
+	before := p.Route.frontier(true, taken{})
+	after := p.Route.frontier(false, taken{})
 	defer before.close()
 	defer after.close()
 	if err := before.retrace(near, length); err != nil {

@@ -37,14 +37,17 @@ func (r *Route) Every(from graph.NodeID, visit func(path []Move) error) error {
 		if err != nil || len(stack) == 0 {
 			return err
 		}
-		next, freed := stack[len(stack)-1], int64(0)
+		next := stack[len(stack)-1]
+		freed := int64(0)
 		for _, m := range path[next.depth:] {
 			used.remove(m)
 			freed += m.bytes()
 		}
 		used.add(next.Move)
-		stack, path = stack[:len(stack)-1], append(path[:next.depth], next.Move)
-		at, length = next.to, next.length+len(next.Over)
+		stack = stack[:len(stack)-1]
+		path = append(path[:next.depth], next.Move)
+		at = next.to
+		length = next.length + len(next.Over)
 		if err := memory.spend(-freed); err != nil {
 			return err
 		}

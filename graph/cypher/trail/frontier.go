@@ -48,8 +48,10 @@ func (r *Route) frontier(backward bool, avoid taken) *frontier {
 
 // facing returns a search from each end.
 func (r *Route) facing(avoid taken) (near, far *frontier) {
-	near, far = r.frontier(false, avoid), r.frontier(true, avoid)
-	near.other, far.other = far, near
+	near = r.frontier(false, avoid)
+	far = r.frontier(true, avoid)
+	near.other = far
+	far.other = near
 	return near, far
 }
 
@@ -92,8 +94,10 @@ func (f *frontier) reach(from *mark, m Move) error {
 	}
 	if to == nil || distance < to.distance {
 		f.meet(m.to, distance, to == nil)
-		to, bytes = &mark{state: m.to, distance: distance}, bytes+markBytes
-		f.marks[m.to], f.layers[distance] = to, append(f.layers[distance], to)
+		to = &mark{state: m.to, distance: distance}
+		bytes += markBytes
+		f.marks[m.to] = to
+		f.layers[distance] = append(f.layers[distance], to)
 	}
 	to.links = append(to.links, link{slices.Clone(m.Over), from})
 	return f.spend(bytes)
@@ -104,7 +108,8 @@ func (f *frontier) meet(s state, distance int, first bool) {
 		return
 	}
 	if there := f.other.marks[s]; there != nil {
-		if f.shortest = min(f.shortest, distance+there.distance); first {
+		f.shortest = min(f.shortest, distance+there.distance)
+		if first {
 			f.met = append(f.met, s)
 		}
 	}
@@ -166,15 +171,18 @@ func (f *frontier) walks(from *mark, used taken, visit func([]Move) error) error
 			if f.backward {
 				m.to = l.to.state
 			}
-			if top.next++; !used.blocks(m) {
+			top.next++
+			if !used.blocks(m) {
 				used.add(m)
-				moves, stack = append(moves, m), append(stack, frame{mark: l.to})
+				moves = append(moves, m)
+				stack = append(stack, frame{mark: l.to})
 			}
 		case len(moves) == 0:
 			return nil
 		default:
 			used.remove(moves[len(moves)-1])
-			moves, stack = moves[:len(moves)-1], stack[:len(stack)-1]
+			moves = moves[:len(moves)-1]
+			stack = stack[:len(stack)-1]
 		}
 	}
 }

@@ -64,10 +64,12 @@ func (p *partition) search(r *Route, b *branch) (found []*branch, err error) {
 
 // split offers the walk of a branch if it is a path, and returns branches for all other paths.
 func (p *partition) split(b *branch) (rest []*branch, err error) {
-	used, except := p.Route.newTaken(p.From), slices.Clip(b.except)
+	used := p.Route.newTaken(p.From)
+	except := slices.Clip(b.except)
 	for i, m := range b.walk {
 		if i >= len(b.prefix) {
-			rest, except = append(rest, &branch{prefix: b.walk[:i], except: append(except, m), length: b.length}), nil
+			rest = append(rest, &branch{prefix: b.walk[:i], except: append(except, m), length: b.length})
+			except = nil
 		}
 		if used.blocks(m) {
 			return rest, nil

@@ -47,11 +47,13 @@ func (l *listed) path() (moves []Move) {
 
 // listWanted returns the paths that are longer than those which their end was offered. It goes depth first.
 func (w *sweep) listWanted(memory *account, moves int) (paths []listed, err error) {
-	used, at := w.Route.newTaken(w.From), &listed{Move: Move{to: state{node: w.From}}}
+	used := w.Route.newTaken(w.From)
+	at := &listed{Move: Move{to: state{node: w.From}}}
 	var waiting []*listed
 	for {
 		err := w.Route.successors(at.to, func(m Move) error {
-			if moves--; moves < 0 {
+			moves--
+			if moves < 0 {
 				return errTooMany
 			}
 			length := at.length + len(m.Over)
@@ -68,7 +70,8 @@ func (w *sweep) listWanted(memory *account, moves int) (paths []listed, err erro
 		for ; at != next.before; at = at.before {
 			used.remove(at.Move)
 		}
-		at, waiting = next, waiting[:len(waiting)-1]
+		at = next
+		waiting = waiting[:len(waiting)-1]
 		used.add(at.Move)
 		if p := w.reached[at.To()]; p == nil || !p.open() || at.length <= p.offered {
 			continue

@@ -72,7 +72,8 @@ func NewRoute(g Graph, legs []Leg, repeatable bool) *Route {
 	for i, leg := range r.legs {
 		r.acyclic = r.acyclic || leg.Acyclic
 		if leg.Max < 0 || leg.Max >= int64(endless/leg.Length) {
-			r.legs[i].Max, r.longest = -1, endless
+			r.legs[i].Max = -1
+			r.longest = endless
 		} else {
 			r.longest = min(endless, r.longest+int(leg.Max)*leg.Length)
 		}

@@ -55,7 +55,8 @@ func (p *partition) offer(path []Move) error {
 	if !p.Groups || p.found == 0 || length > p.last {
 		p.found++
 	}
-	if p.last = length; !p.wants(length) {
+	p.last = length
+	if !p.wants(length) {
 		return errEnough
 	}
 	return nil
@@ -142,7 +143,8 @@ func (w *sweep) arrive(m *mark) error {
 
 func (w *sweep) partition(to graph.NodeID) *partition {
 	p := &partition{Selection: w.Selection, to: to}
-	w.reached[to], w.order = p, append(w.order, p)
+	w.reached[to] = p
+	w.order = append(w.order, p)
 	return p
 }
 

@@ -18,7 +18,8 @@ func (b *Builder[K, V]) Add(key K, v V) {
 		b.leaves = append(b.leaves, &node[K, V]{token: b.Token, built: true})
 	}
 	leaf := b.leaves[len(b.leaves)-1]
-	leaf.keys[leaf.n], leaf.values[leaf.n] = key, v
+	leaf.keys[leaf.n] = key
+	leaf.values[leaf.n] = v
 	leaf.n++
 	b.size++
 }
@@ -36,7 +37,8 @@ func (b *Builder[K, V]) Tree() Tree[K, V] {
 				above = append(above, &node[K, V]{token: b.Token, kids: new([fan]*node[K, V])})
 			}
 			parent := above[len(above)-1]
-			parent.keys[parent.n], parent.kids[parent.n] = kid.keys[0], kid
+			parent.keys[parent.n] = kid.keys[0]
+			parent.kids[parent.n] = kid
 			cloneKey(&parent.keys[parent.n])
 			parent.n++
 		}

@@ -89,7 +89,8 @@ func Set[K cmp.Ordered, V any](t *Tree[K, V], key K, v V, token uint64) { set(t,
 // SetBetween is Set for a key that the tree does not have. It returns what Around would have, mostly without a second search.
 func SetBetween[K cmp.Ordered, V any](t *Tree[K, V], key K, v V, token uint64) (before, after K) {
 	var near neighbours[K]
-	if set(t, key, v, token, &near); !near.hasBefore {
+	set(t, key, v, token, &near)
+	if !near.hasBefore {
 		near.before, _ = Before(t, key)
 	}
 	if !near.hasAfter {
@@ -135,10 +136,12 @@ func insert[K cmp.Ordered, V any](n *node[K, V], key K, v V, token uint64, last 
 			return nil, false
 		}
 		if near != nil {
-			if near.hasBefore = i > 0; i > 0 {
+			near.hasBefore = i > 0
+			if i > 0 {
 				near.before = n.keys[i-1]
 			}
-			if near.hasAfter = i < n.n || last; i < n.n {
+			near.hasAfter = i < n.n || last
+			if i < n.n {
 				near.after = n.keys[i]
 			}
 		}
@@ -146,7 +149,8 @@ func insert[K cmp.Ordered, V any](n *node[K, V], key K, v V, token uint64, last 
 	}
 	i := n.n - 1
 	if !rising {
-		if i = child(n, key); key < n.keys[i] {
+		i = child(n, key)
+		if key < n.keys[i] {
 			n.keys[i] = key
 		}
 	}
@@ -272,7 +276,8 @@ func cloneKey(key any) {
 
 // merge moves child i+1 into child i.
 func merge[K cmp.Ordered, V any](n *node[K, V], i int, token uint64) {
-	left, right := own(n.kids[i], token), own(n.kids[i+1], token)
+	left := own(n.kids[i], token)
+	right := own(n.kids[i+1], token)
 	n.kids[i] = left
 	if right.kids != nil {
 		right.keys[0] = n.keys[i+1]

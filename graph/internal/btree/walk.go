@@ -84,7 +84,8 @@ func Next[K cmp.Ordered, V any](c *Cursor[K, V]) (key K, v V, ok bool) {
 		return key, v, false
 	}
 	key, v = c.leaf.keys[c.at], c.leaf.values[c.at]
-	if c.at++; c.at >= c.leaf.n {
+	c.at++
+	if c.at >= c.leaf.n {
 		c.leaf, c.at = seek(&c.tree, key, true)
 	}
 	return key, v, true
@@ -96,7 +97,8 @@ func Previous[K cmp.Ordered, V any](c *Cursor[K, V]) (key K, v V, ok bool) {
 		return key, v, false
 	}
 	key, v = c.leaf.keys[c.at], c.leaf.values[c.at]
-	if c.at--; c.at < 0 {
+	c.at--
+	if c.at < 0 {
 		c.leaf, c.at = seekBelow(&c.tree, key)
 	}
 	return key, v, true
@@ -128,7 +130,8 @@ func AtLeast[K cmp.Ordered, V any](t *Tree[K, V], key K) (found K, v V, ok bool)
 func Around[K cmp.Ordered, V any](t *Tree[K, V], key K) (before, after K) {
 	n, i := seek(t, key, false)
 	if n != nil {
-		if after = n.keys[i]; i > 0 {
+		after = n.keys[i]
+		if i > 0 {
 			return n.keys[i-1], after
 		}
 	}
@@ -157,12 +160,14 @@ func SameSpan[K cmp.Ordered, V comparable](a, b *Tree[K, V], from, to K) bool {
 	if a.root == b.root {
 		return true
 	}
-	p, q := From(a, from), From(b, from)
+	p := From(a, from)
+	q := From(b, from)
 	for {
 		skipShared(&p, &q)
 		k, v, more := Next(&p)
 		l, w, others := Next(&q)
-		more, others = more && k < to, others && l < to
+		more = more && k < to
+		others = others && l < to
 		switch {
 		case more != others:
 			return false

@@ -41,7 +41,8 @@ func (t *transferWatch) begin() (ended func(), free bool) {
 		return nil, false
 	}
 	own := &struct{ _ byte }{}
-	t.current, t.refused = own, time.Time{}
+	t.current = own
+	t.refused = time.Time{}
 	return func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -55,7 +56,8 @@ func (t *transferWatch) begin() (ended func(), free bool) {
 func (t *transferWatch) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.current, t.refused = nil, time.Time{}
+	t.current = nil
+	t.refused = time.Time{}
 }
 
 // observe takes the library's result for an entry. It reports whether entries have been rejected for longer than grace although no

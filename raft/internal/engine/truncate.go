@@ -76,7 +76,8 @@ func fullSegmentBytes(dataDir string) (sizeBytes int64) {
 	var last int64
 	for _, file := range files {
 		if info, err := file.Info(); err == nil && filepath.Ext(file.Name()) == ".wal" {
-			sizeBytes, last = sizeBytes+last, info.Size()
+			sizeBytes += last
+			last = info.Size()
 		}
 	}
 	return sizeBytes

@@ -161,7 +161,8 @@ func (r *Repairer) ServeEntry(_ context.Context, _ string, request []byte) ([]by
 	if len(request) != 16 {
 		return nil, peer.Refuse(protocol.CodeBadRequest, "a request for an entry must contain its index and term")
 	}
-	index, term := binary.BigEndian.Uint64(request), binary.BigEndian.Uint64(request[8:])
+	index := binary.BigEndian.Uint64(request)
+	term := binary.BigEndian.Uint64(request[8:])
 	entry, err := r.store.Entry(index)
 	if err != nil || entry.Term != term {
 		return nil, peer.Refuse(protocol.CodeNoEntry, "node %s has no intact entry %d of term %d", r.config.NodeID, index, term)

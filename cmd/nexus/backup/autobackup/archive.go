@@ -92,7 +92,8 @@ func (a *archiver) round(ctx context.Context) error {
 	}
 	v := a.view()
 	if !a.active || !v.listed {
-		a.audited, a.batch = time.Time{}, backup.Batch{}
+		a.audited = time.Time{}
+		a.batch = backup.Batch{}
 		return nil
 	}
 	if time.Since(a.audited) >= auditEvery || !v.newest.Time.Equal(a.auditedFor) || head.Index == 0 {
@@ -136,13 +137,17 @@ func (a *archiver) audit(ctx context.Context, v view) error {
 	if !listing.Keys[a.key.ID] {
 		a.key = storage.Key{}
 	}
-	a.from, a.stored, a.audited, a.auditedFor = from, stored, time.Now(), v.newest.Time
+	a.from = from
+	a.stored = stored
+	a.audited = time.Now()
+	a.auditedFor = v.newest.Time
 	return nil
 }
 
 // publish uploads all that the node has applied, and then the head.
 func (a *archiver) publish(ctx context.Context, patience time.Duration) error {
-	before, now := a.view().head, time.Now()
+	before := a.view().head
+	now := time.Now()
 	confirmed := a.confirm(ctx, patience) == nil
 	if a.view().rolledBack() {
 		a.audited = time.Time{}
@@ -188,11 +193,13 @@ func (a *archiver) collect(ctx context.Context) error {
 			if newest := a.view().newest.Index; newest != 0 && oldest > newest+1 {
 				a.config.Logger.Warn("the archive in backup.target has a gap: a new backup follows", "from", next, "to", oldest-1)
 			}
-			a.from, a.stored = oldest, oldest-1
+			a.from = oldest
+			a.stored = oldest - 1
 			continue
 		}
 		err = a.config.Node.Entries(next, last, func(entry *fsm.Entry) error {
-			if a.batch.Add(entry); a.batch.Size() >= storage.SegmentBytes {
+			a.batch.Add(entry)
+			if a.batch.Size() >= storage.SegmentBytes {
 				return errBatchFull
 			}
 			return ctx.Err()
@@ -215,7 +222,8 @@ func (a *archiver) upload(ctx context.Context) (err error) {
 	if err := a.log.Append(ctx, &a.batch, a.key); err != nil {
 		return err
 	}
-	a.stored, a.batch = a.batch.Last, backup.Batch{}
+	a.stored = a.batch.Last
+	a.batch = backup.Batch{}
 	a.update(func(v *view) { v.uploaded = a.stored })
 	return nil
 }

@@ -110,7 +110,8 @@ func (s *scheduler) step(ctx context.Context) error {
 		return errRolledBack
 	}
 	taken, err := s.takeUnlessPreceded(ctx)
-	if s.failure = err; err != nil {
+	s.failure = err
+	if err != nil {
 		s.pause = min(max(2*s.pause, pollEvery), maxRetryPause)
 		s.retryAt = time.Now().Add(s.pause)
 	}
@@ -127,7 +128,9 @@ func (s *scheduler) step(ctx context.Context) error {
 // settle forgets the backup that was due.
 func (s *scheduler) settle() {
 	s.standby.reset()
-	s.failure, s.retryAt, s.pause = nil, time.Time{}, 0
+	s.failure = nil
+	s.retryAt = time.Time{}
+	s.pause = 0
 	if s.config.Node.Rank() == 0 {
 		s.notBefore = time.Time{}
 	}

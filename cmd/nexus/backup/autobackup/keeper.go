@@ -133,7 +133,9 @@ func (k *Keeper) Status() health.Backups {
 	v := k.view()
 	status := health.Backups{Target: k.config.Store.Path(""), Archive: k.config.Archive, Due: k.started}
 	if v.newest.Index != 0 && !v.rolledBack() {
-		status.Last, status.Restorable, status.Due = v.newest.Time, v.newest.Time, k.config.Schedule(v.newest.Time)
+		status.Last = v.newest.Time
+		status.Restorable = v.newest.Time
+		status.Due = k.config.Schedule(v.newest.Time)
 		if v.head.Continues(v.newest.Index) && v.head.Time.After(v.newest.Time) {
 			status.Restorable = v.head.Time
 		}

@@ -64,7 +64,8 @@ func splitByRetention(backups []storage.Backup, own storage.History, cutoff time
 		case covered && counted >= minBackups:
 			expired = append(expired, b)
 		default:
-			kept, covered = append(kept, b), covered || !b.Time.After(cutoff)
+			kept = append(kept, b)
+			covered = covered || !b.Time.After(cutoff)
 			if b.History == own && time.Until(b.Time) < maxSkew {
 				counted++
 			}
@@ -77,7 +78,8 @@ func splitByRetention(backups []storage.Backup, own storage.History, cutoff time
 // possibleBases returns the backups that directly precede an incremental one. "backup create --incremental" does not refer to
 // scheduled backups, but that of an earlier release takes the newest file, whatever it is.
 func possibleBases(listing []storage.Entry) map[string]bool {
-	bases, previous := map[string]bool{}, ""
+	bases := map[string]bool{}
+	previous := ""
 	for _, entry := range listing {
 		if strings.HasSuffix(entry.Name, "-incremental.nxb") {
 			bases[previous] = true
@@ -90,7 +92,8 @@ func possibleBases(listing []storage.Entry) map[string]bool {
 }
 
 func (s *scheduler) pruneLog(ctx context.Context, h storage.History, kept []storage.Backup, cutoff time.Time) error {
-	log, needed := storage.Log{Store: s.config.Store, History: h}, uint64(math.MaxUint64)
+	log := storage.Log{Store: s.config.Store, History: h}
+	needed := uint64(math.MaxUint64)
 	for _, b := range kept {
 		if b.History == h {
 			needed = min(needed, b.Index)

@@ -23,7 +23,8 @@ type folder struct {
 }
 
 func (v Vault) folder(path string) (f folder, err error) {
-	if f = (folder{ctx: v.ctx, vault: v, path: path}); f.ctx == nil {
+	f = folder{ctx: v.ctx, vault: v, path: path}
+	if f.ctx == nil {
 		f.ctx = context.Background()
 	}
 	f.store, err = storage.Open(path, v.buckets)
@@ -65,7 +66,8 @@ func (f folder) readBases(id string, records *backup.Restore, read func(*backup.
 	for _, file := range append(slices.DeleteFunc(files, isScheduled), scheduled...) {
 		needed := false
 		err := f.readFile(file.Name, func(r *backup.Reader) error {
-			if needed = r.Header.ID == id; !needed {
+			needed = r.Header.ID == id
+			if !needed {
 				return nil
 			}
 			id = r.Header.Base
@@ -144,7 +146,8 @@ func (f folder) backups() (files []storage.Entry, err error) {
 	made := map[string]string{}
 	for _, file := range slices.Backward(listing) {
 		if strings.HasSuffix(file.Name, suffix) {
-			files, made[file.Name] = append(files, file), f.timeOf(file.Name)
+			files = append(files, file)
+			made[file.Name] = f.timeOf(file.Name)
 		}
 	}
 	slices.SortStableFunc(files, func(a, b storage.Entry) int { return strings.Compare(made[b.Name], made[a.Name]) })

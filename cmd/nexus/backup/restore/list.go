@@ -70,12 +70,22 @@ func (v Vault) List(path string) ([]Listed, error) {
 func (f folder) describe(file storage.Entry) Listed {
 	l := Listed{Path: f.store.Path(file.Name), Bytes: file.Size}
 	if b, scheduled := storage.ParseBackup(file.Name); scheduled && file.Size > 0 {
-		l.Kind, l.ClusterID, l.epoch, l.Index, l.Time, l.Until = "scheduled", b.ClusterID, b.Epoch, b.Index, b.Time, b.Time
+		l.Kind = "scheduled"
+		l.ClusterID = b.ClusterID
+		l.epoch = b.Epoch
+		l.Index = b.Index
+		l.Time = b.Time
+		l.Until = b.Time
 		return l
 	}
 	err := f.readFile(file.Name, func(r *backup.Reader) error {
 		h := r.Header
-		l.Kind, l.ClusterID, l.epoch, l.Index, l.Time, l.Until = "full", h.ClusterID, h.Epoch, h.Index, h.Time, h.Time
+		l.Kind = "full"
+		l.ClusterID = h.ClusterID
+		l.epoch = h.Epoch
+		l.Index = h.Index
+		l.Time = h.Time
+		l.Until = h.Time
 		if h.Tenant != "" {
 			l.Kind = "export"
 		} else if h.Base != "" {
@@ -91,7 +101,8 @@ func (f folder) describe(file storage.Entry) Listed {
 	if kind == "full" || kind == "incremental" {
 		l.Kind = kind
 	}
-	if l.Note = strings.TrimPrefix(err.Error(), "backup "+l.Path+": "); errors.Is(err, errEncrypted) {
+	l.Note = strings.TrimPrefix(err.Error(), "backup "+l.Path+": ")
+	if errors.Is(err, errEncrypted) {
 		l.Note = "encrypted"
 	}
 	return l

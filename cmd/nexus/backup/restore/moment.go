@@ -102,7 +102,11 @@ func (r *reading) add(p point) {
 
 // read makes one pass. The reading is usable after an error that is incomplete.
 func (s *momentSearch) read(wrong []excursion, moments ...time.Time) (*reading, error) {
-	r, clock, correction, before, term := &reading{until: s.start.index}, wallClock{}, corrector{pending: wrong}, s.start, uint64(0)
+	r := &reading{until: s.start.index}
+	clock := wallClock{}
+	correction := corrector{pending: wrong}
+	before := s.start
+	term := uint64(0)
 	for _, moment := range moments {
 		r.lines = append(r.lines, timeline{moment: moment})
 	}
@@ -112,7 +116,8 @@ func (s *momentSearch) read(wrong []excursion, moments ...time.Time) (*reading, 
 	err := s.archive.Entries(r.until, func(entry *fsm.Entry) error {
 		r.until = entry.Index
 		if p := clock.read(entry, fsm.CommandsOf(entry)); !p.time.IsZero() {
-			if p = correction.correct(p); p.step != 0 && len(r.steps) < maxSteps {
+			p = correction.correct(p)
+			if p.step != 0 && len(r.steps) < maxSteps {
 				r.steps = append(r.steps, p)
 			}
 			r.add(p)

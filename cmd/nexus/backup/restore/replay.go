@@ -29,7 +29,9 @@ func (i *Image) replayArchive(ctx context.Context, source Source, archive archiv
 	if err != nil {
 		return err
 	}
-	last, clock, later := end.last, wallClock{}, laterState{image: i}
+	last := end.last
+	clock := wallClock{}
+	later := laterState{image: i}
 	defer func() { err = errors.Join(err, later.close()) }()
 	err = archive.Entries(i.Applied(), func(entry *fsm.Entry) error {
 		at := clock.read(entry, fsm.CommandsOf(entry)).time
@@ -123,7 +125,8 @@ func (i *Image) checkContinuedBy(archive archivedLog) error {
 
 func (i *Image) replay(ctx context.Context, entry *fsm.Entry, at time.Time) error {
 	if !at.IsZero() {
-		if i.EntryTime = at; at.After(i.Time) || i.Time.Sub(at) > clockTolerance {
+		i.EntryTime = at
+		if at.After(i.Time) || i.Time.Sub(at) > clockTolerance {
 			i.Time = at
 		}
 	}

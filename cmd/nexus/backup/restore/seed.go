@@ -34,7 +34,8 @@ func (i *Image) SeedCluster(dir string, nodes []provision.NodeSpec) (made provis
 		var voters []network.Contact
 		var folders []string
 		for k, n := range made.Nodes {
-			voters, folders = append(voters, network.Contact{ID: n.ID, Peer: n.Peer()}), append(folders, n.Dir)
+			voters = append(voters, network.Contact{ID: n.ID, Peer: n.Peer()})
+			folders = append(folders, n.Dir)
 			made.Nodes[k].Dir = filepath.Join(dir, n.Name)
 		}
 		return i.seed(term, voters, folders...)
@@ -126,7 +127,8 @@ func (i *Image) forkAs(fork fsm.Fork, dir string) (term uint64, err error) {
 		return 0, err
 	}
 	operator.CreatedAtMs = time.Now().UnixMilli()
-	fork.Operator, fork.Withdrawn = operator, i.Withdrawn
+	fork.Operator = operator
+	fork.Withdrawn = i.Withdrawn
 	return i.Fork(fork)
 }
 
@@ -149,7 +151,8 @@ func (i *Image) seed(term uint64, voters []network.Contact, dirs ...string) erro
 // fanOut lets n readers read all of a stream at once. The error of one ends the others.
 func fanOut(stream io.Reader, n int, read func(k int, copied io.ReadCloser) error) error {
 	var readers errgroup.Group
-	pipes, all := make([]*io.PipeWriter, n), io.Discard
+	pipes := make([]*io.PipeWriter, n)
+	all := io.Discard
 	for k := range n {
 		out, in := io.Pipe()
 		pipes[k], all = in, io.MultiWriter(all, in)

@@ -66,7 +66,8 @@ func Supervise(ctx context.Context, work func(context.Context) error) error {
 		case err := <-s.abandon:
 			return s.cleanUp(err)
 		case <-ended:
-			ended, overdue = nil, time.After(SupervisorGrace)
+			ended = nil
+			overdue = time.After(SupervisorGrace)
 		case <-overdue:
 			return s.cleanUp(context.Cause(ctx))
 		}

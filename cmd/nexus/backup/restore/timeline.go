@@ -52,8 +52,11 @@ func (t *timeline) add(p point) {
 		t.stretches = append(t.stretches, stretch{first: p})
 	}
 	s := &t.stretches[len(t.stretches)-1]
-	if s.last = p; !s.passes && p.time.After(t.moment) {
-		if s.passes, s.until = true, previous; previous.index != 0 && !previous.time.After(t.moment) {
+	s.last = p
+	if !s.passes && p.time.After(t.moment) {
+		s.passes = true
+		s.until = previous
+		if previous.index != 0 && !previous.time.After(t.moment) {
 			t.crossings = append(t.crossings, previous)
 		}
 	}
@@ -110,7 +113,8 @@ func (t *timeline) end() (v verdict, err error) {
 					list[from].first.index, list[to-1].last.index, step.Round(time.Second))
 			}
 			list[to].first.step = 0
-			list, k = slices.Delete(list, from, to), from-1
+			list = slices.Delete(list, from, to)
+			k = from - 1
 		case within && from == to && !slices.ContainsFunc(list[:k], t.beginsBefore): // the clock has shown the moment only since the step
 			v.warning = stepWarning(list[k].first, -step)
 			list[k].first.step = 0
@@ -134,7 +138,8 @@ func (t *timeline) firstPass(list []stretch, v verdict) (verdict, error) {
 		return v, nil
 	}
 	s := list[i]
-	if v.last = s.until.index; v.last == 0 {
+	v.last = s.until.index
+	if v.last == 0 {
 		return v, errTooEarly
 	}
 	if step := s.first.step; step > 0 && !s.first.time.Add(-step).After(t.moment) && t.moment.Before(s.until.time.Add(step)) && v.last < s.first.index {
@@ -173,7 +178,8 @@ func jumpsAround(list []stretch, k int, step, slack time.Duration) (from, to int
 // overlap reports whether the moment is within the times that occur twice around the step back before stretch k, or in the pauses
 // next to them. first and last are the entries that bound what is in doubt, where a pause does; otherwise they are zero.
 func (t *timeline) overlap(list []stretch, k int) (first, last point, within bool) {
-	low, high := list[k].first.time, list[k-1].last.time
+	low := list[k].first.time
+	high := list[k-1].last.time
 	if step := list[k].first.step; step != 0 { // it was at any time between the two entries
 		low, high = high.Add(step), low.Add(-step)
 	}
@@ -190,7 +196,8 @@ func (t *timeline) overlap(list []stretch, k int) (first, last point, within boo
 	if after == len(list) {
 		last = list[after-1].last
 	} else if after > k && list[after].first.time.After(high) {
-		last, high = list[after-1].last, list[after].first.time
+		last = list[after-1].last
+		high = list[after].first.time
 	}
 	return first, last, !t.moment.Before(low) && t.moment.Before(high)
 }

@@ -46,13 +46,15 @@ func (v Vault) WithContext(ctx context.Context) Vault {
 
 // WithS3 returns the vault for a server and a region of s3:// URLs. For "" the AWS_* variables apply.
 func (v Vault) WithS3(endpoint, region string) Vault {
-	v.buckets.Endpoint, v.buckets.Region = endpoint, region
+	v.buckets.Endpoint = endpoint
+	v.buckets.Region = region
 	return v
 }
 
 // WithS3Requests returns the vault for values of backup.s3_addressing and backup.s3_encryption.
 func (v Vault) WithS3Requests(addressing, encryption string) Vault {
-	v.buckets.Addressing, v.buckets.Encryption = addressing, encryption
+	v.buckets.Addressing = addressing
+	v.buckets.Encryption = encryption
 	return v
 }
 

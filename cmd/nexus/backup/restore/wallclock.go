@@ -43,7 +43,8 @@ func (w *wallClock) read(entry *fsm.Entry, commands []command.Command) point {
 		return p
 	}
 	continued := w.time.Add(time.Duration(reading.MonotonicMs-w.monotonicMs) * time.Millisecond)
-	switch p.measured = entry.Term == w.term; {
+	p.measured = entry.Term == w.term
+	switch {
 	case reading.ClockMs != 0:
 		p.time = time.UnixMilli(reading.ClockMs)
 	case p.measured: // the voters do not agree. The first command of a term has the clock of its host
@@ -53,7 +54,9 @@ func (w *wallClock) read(entry *fsm.Entry, commands []command.Command) point {
 		p.step = step
 	}
 	if !p.time.IsZero() {
-		w.term, w.monotonicMs, w.time = entry.Term, reading.MonotonicMs, p.time
+		w.term = entry.Term
+		w.monotonicMs = reading.MonotonicMs
+		w.time = p.time
 	}
 	return p
 }
@@ -98,9 +101,11 @@ func findExcursions(steps []point) (found []excursion) {
 			sum += steps[length].step
 		}
 		if sum.Abs() > clockTolerance {
-			single, steps = append(single, steps[0].step.Abs()), steps[1:]
+			single = append(single, steps[0].step.Abs())
+			steps = steps[1:]
 		} else {
-			found, steps = append(found, steps[:length]), steps[length:]
+			found = append(found, steps[:length])
+			steps = steps[length:]
 		}
 	}
 	return slices.DeleteFunc(found, func(e excursion) bool {
@@ -116,9 +121,11 @@ type corrector struct {
 
 func (c *corrector) correct(p point) point {
 	if len(c.pending) > 0 && p.step != 0 && p.index >= c.pending[0][0].index {
-		c.ahead, p.step = c.ahead+p.step, 0
+		c.ahead += p.step
+		p.step = 0
 		if e := c.pending[0]; p.index == e[len(e)-1].index {
-			c.pending, c.ahead = c.pending[1:], 0
+			c.pending = c.pending[1:]
+			c.ahead = 0
 		}
 	}
 	p.time = p.time.Add(-c.ahead)

@@ -113,10 +113,12 @@ func (d *download) request() error {
 		defer release()
 		return d.bucket.explain(ctx, "read", d.name, err)
 	}
-	d.body, d.release = body, release
+	d.body = body
+	d.release = release
 	switch {
 	case d.offset == 0:
-		d.etag, d.size = object.ETag, object.Size
+		d.etag = object.ETag
+		d.size = object.Size
 	case object.ETag != d.etag || object.Size != d.size-d.offset:
 		return errors.Join(fmt.Errorf("%s changed while it was read", d.bucket.Path(d.name)), d.Close())
 	}
@@ -126,7 +128,8 @@ func (d *download) request() error {
 func (d *download) Read(p []byte) (n int, err error) {
 	ended := false
 	err = outlast(d.ctx, func() error {
-		if ended = d.offset == d.size; ended {
+		ended = d.offset == d.size
+		if ended {
 			return nil
 		}
 		if d.body == nil {
@@ -136,7 +139,8 @@ func (d *download) Read(p []byte) (n int, err error) {
 		}
 		n, err = d.body.Read(p)
 		d.offset += int64(n)
-		if ended = err == io.EOF; ended || err == nil || n > 0 { // an error comes again at the next read
+		ended = err == io.EOF
+		if ended || err == nil || n > 0 { // an error comes again at the next read
 			return nil
 		}
 		return errors.Join(d.bucket.explain(d.ctx, "read", d.name, err), d.Close())

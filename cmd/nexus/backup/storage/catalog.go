@@ -57,7 +57,9 @@ func ParseBackup(name string) (b Backup, ok bool) {
 	b.Time, _ = time.Parse(NameTime, parts[1])
 	epoch, _ := strconv.ParseUint(parts[3], 10, 32)
 	b.Index, _ = strconv.ParseUint(parts[4], 10, 64)
-	b.ClusterID, b.Epoch, b.KeyTag = parts[2], uint32(epoch), parts[5]
+	b.ClusterID = parts[2]
+	b.Epoch = uint32(epoch)
+	b.KeyTag = parts[5]
 	return b, b.Name() == name
 }
 

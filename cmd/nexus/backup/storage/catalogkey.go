@@ -37,14 +37,16 @@ func (l Log) NewKey(ctx context.Context, recipients []age.Recipient) (Key, error
 		if err != nil {
 			return Key{}, err
 		}
-		secret, key.recipient = identity.String(), identity.Recipient()
+		secret = identity.String()
+		key.recipient = identity.Recipient()
 	} else {
 		//lint:ignore SA1019 The key is of the same kind as the operator's, which protects it.
 		identity, err := age.GenerateX25519Identity()
 		if err != nil {
 			return Key{}, err
 		}
-		secret, key.recipient = identity.String(), identity.Recipient()
+		secret = identity.String()
+		key.recipient = identity.Recipient()
 	}
 	if err := l.putEncrypted(ctx, keyFile(key.ID), []byte(secret+"\n"), recipients...); err != nil {
 		return Key{}, err

@@ -89,11 +89,13 @@ func (r *ArchiveReader) Entries(after uint64, visit func(*fsm.Entry) error) erro
 			})
 		}
 		f := queue[0]
-		queue, end = queue[1:], max(end, s.Last)
+		queue = queue[1:]
+		end = max(end, s.Last)
 		if s.First > after+1 {
 			break
 		}
-		if <-f.done; s.Last <= after {
+		<-f.done
+		if s.Last <= after {
 			continue
 		}
 		var stopped error

@@ -56,7 +56,8 @@ func (l Log) replace(ctx context.Context, file string, record revised) error {
 func readLatest[T revised](ctx context.Context, l Log, file string) (T, error) {
 	var missing T
 	record, err := readRecord[T](ctx, l, file)
-	now, own := time.Now(), record.revision()
+	now := time.Now()
+	own := record.revision()
 	ago := func(d time.Duration) string { return revisionName(now.Add(-d), 0) }
 	if err != nil || own == missing.revision() || own > ago(currentFor) {
 		return record, err

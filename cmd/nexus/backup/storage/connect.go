@@ -63,7 +63,8 @@ func openBucket(location string, options Options) (*bucket, error) {
 		return nil, err
 	}
 	region := cmp.Or(options.Region, os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION")) // without one, the library asks the bucket
-	keys, path := credentials.New(&chain{region: region, transport: transport}), strings.TrimRight(endpoint.Path, "/")
+	keys := credentials.New(&chain{region: region, transport: transport})
+	path := strings.TrimRight(endpoint.Path, "/")
 	var sender http.RoundTripper = transport
 	if path != "" {
 		sender = belowPath{path, keys, transport}
@@ -77,7 +78,8 @@ func openBucket(location string, options Options) (*bucket, error) {
 	b := &bucket{core: core, endpoint: endpoint.Scheme + "://" + endpoint.Host + path}
 	b.putOptions = minio.PutObjectOptions{ContentType: "application/octet-stream", DisableContentSha256: true, ServerSideEncryption: encryption}
 	b.equalParts = strings.HasSuffix(strings.ToLower(endpoint.Hostname()), ".r2.cloudflarestorage.com")
-	if b.name, b.prefix = splitURL(location); b.prefix != "" {
+	b.name, b.prefix = splitURL(location)
+	if b.prefix != "" {
 		b.prefix += "/"
 	}
 	return b, nil

@@ -76,14 +76,16 @@ func (u *upload) Write(p []byte) (int, error) {
 			continue
 		}
 		n := min(len(rest), size-len(u.buffer))
-		u.buffer, rest = append(u.buffer, rest[:n]...), rest[n:]
+		u.buffer = append(u.buffer, rest[:n]...)
+		rest = rest[n:]
 	}
 	return len(p), nil
 }
 
 // checksums returns those of the buffer, which the server compares. Buckets with Object Lock require the MD5.
 func (u *upload) checksums() (md5Base64, sha256Hex string) {
-	short, long := md5.Sum(u.buffer), sha256.Sum256(u.buffer)
+	short := md5.Sum(u.buffer)
+	long := sha256.Sum256(u.buffer)
 	return base64.StdEncoding.EncodeToString(short[:]), hex.EncodeToString(long[:])
 }
 
@@ -106,7 +108,8 @@ func (u *upload) sendPart() (err error) {
 		number := len(u.parts) + 1
 		part, err := b.core.PutObjectPart(u.ctx, b.name, u.key, u.id, number, bytes.NewReader(u.buffer), int64(len(u.buffer)), options)
 		if err == nil {
-			u.parts, u.buffer = append(u.parts, minio.CompletePart{PartNumber: number, ETag: part.ETag}), u.buffer[:0]
+			u.parts = append(u.parts, minio.CompletePart{PartNumber: number, ETag: part.ETag})
+			u.buffer = u.buffer[:0]
 		}
 		return u.explain(err)
 	})

@@ -35,7 +35,8 @@ func (t *Import) describe(only string) (_ *Source, err error) {
 
 // describeData returns the databases to copy, and announces them in the request.
 func (t *Import) describeData(only string) (*Source, error) {
-	from, plan := NewSource(t.Image, t.Account.ID, t.Console), &t.Request.Plan
+	from := NewSource(t.Image, t.Account.ID, t.Console)
+	plan := &t.Request.Plan
 	plan.AsOfMs = t.Image.Time.UnixMilli()
 	if only != "" {
 		plan.Only = tenancy.CanonicalDatabase(only)
@@ -61,7 +62,8 @@ func (t *Import) describeData(only string) (*Source, error) {
 // --new-keys, gets a new key with the same rights for each that works. Derived keys are left out: their parents derive new ones.
 // A key that HiveHub has generated gets no replacement, which would escape both the hub and hivehub.allow.
 func (t *Import) describeKeys() error {
-	r, nowMs := &t.Request, time.Now().UnixMilli()
+	r := &t.Request
+	nowMs := time.Now().UnixMilli()
 	revoked, err := t.Image.RevokedKeys(t.Account.ID)
 	if err != nil {
 		return err
@@ -83,7 +85,8 @@ func (t *Import) describeKeys() error {
 			if err != nil {
 				return err
 			}
-			keys, t.secrets[renewed.ID] = append(keys, renewed), text
+			keys = append(keys, renewed)
+			t.secrets[renewed.ID] = text
 		}
 		if r.NewKeys {
 			key = key.Revoked(nowMs)
@@ -112,7 +115,8 @@ func (t *Import) describeKeys() error {
 // NewSecretFor gives a record a new id and secret, and returns the text of the key.
 func NewSecretFor(record *tenancy.KeyRecord) (string, error) {
 	key, err := record.Generate(rand.Reader)
-	record.CreatedAtMs, record.AuthVersion = time.Now().UnixMilli(), 1
+	record.CreatedAtMs = time.Now().UnixMilli()
+	record.AuthVersion = 1
 	return key.Reveal(), err
 }
 

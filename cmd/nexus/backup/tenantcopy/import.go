@@ -49,7 +49,8 @@ func (t *Import) Run(ctx context.Context, cluster *client.Client, only string) (
 	if err := t.post(ctx, cluster, "/admin/imports", body, &begun); err != nil {
 		return result, err
 	}
-	cluster, path := cluster.InCell(begun.Cell), fmt.Sprintf("%s/%d", RestoresPath(begun.TenantID), begun.Restore.ID)
+	cluster = cluster.InCell(begun.Cell)
+	path := fmt.Sprintf("%s/%d", RestoresPath(begun.TenantID), begun.Restore.ID)
 	if result.Databases, err = t.fill(ctx, cluster, path, begun, result.Source); err != nil {
 		return result, err
 	}

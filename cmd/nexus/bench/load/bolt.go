@@ -166,7 +166,8 @@ func (c *boltConn) read() error {
 		if _, err := io.ReadFull(c.reader, c.size[:]); err != nil {
 			return err
 		}
-		have, size := len(c.message), int(binary.BigEndian.Uint16(c.size[:]))
+		have := len(c.message)
+		size := int(binary.BigEndian.Uint16(c.size[:]))
 		if size == 0 && have >= 2 {
 			return nil
 		}

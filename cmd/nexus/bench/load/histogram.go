@@ -56,9 +56,11 @@ func (h *Histogram) Max() time.Duration { return h.longest }
 
 // Quantile returns the duration that the given share of all durations (0 to 1) does not exceed, to within a bucket.
 func (h *Histogram) Quantile(part float64) time.Duration {
-	wanted, seen := uint64(part*float64(h.total)), uint64(0)
+	wanted := uint64(part * float64(h.total))
+	seen := uint64(0)
 	for i, n := range h.counts {
-		if seen += n; n > 0 && seen > wanted || seen == h.total && seen > 0 {
+		seen += n
+		if n > 0 && seen > wanted || seen == h.total && seen > 0 {
 			return min(h.longest, time.Duration(topOf(i))*time.Microsecond)
 		}
 	}

@@ -106,7 +106,9 @@ func (c *HTTPConn) exchange(request []byte) (status int, body []byte, err error)
 	if _, err := c.Write(request); err != nil {
 		return 0, nil, fmt.Errorf("send: %w", err)
 	}
-	have, head, length := 0, 0, -1
+	have := 0
+	head := 0
+	length := -1
 	for length < 0 || have < head+length {
 		if have == len(c.buffer) {
 			if len(c.buffer) >= maxAnswer {
@@ -115,7 +117,8 @@ func (c *HTTPConn) exchange(request []byte) (status int, body []byte, err error)
 			c.buffer = append(c.buffer, make([]byte, len(c.buffer))...)
 		}
 		n, err := c.Read(c.buffer[have:])
-		if have += n; err != nil {
+		have += n
+		if err != nil {
 			return 0, nil, fmt.Errorf("read: %w", err)
 		}
 		if length < 0 {
@@ -137,7 +140,8 @@ func parseHead(got []byte) (head, status, length int, err error) {
 		if end < 0 {
 			return 0, 0, -1, nil
 		}
-		line, first := got[head:head+end], head == 0
+		line := got[head : head+end]
+		first := head == 0
 		head += end + 1
 		switch {
 		case first:

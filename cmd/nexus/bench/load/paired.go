@@ -71,7 +71,8 @@ func (s Series) Spread() Spread {
 	if len(s) == 0 {
 		return Spread{}
 	}
-	sorted, last := slices.Sorted(slices.Values(s)), len(s)-1
+	sorted := slices.Sorted(slices.Values(s))
+	last := len(s) - 1
 	return Spread{Min: sorted[0], Median: (sorted[last/2] + sorted[len(s)/2]) / 2, Max: sorted[last]}
 }
 

@@ -50,7 +50,8 @@ type Progress struct {
 }
 
 func (p Progress) clone() Progress {
-	p.Omitted, p.Notes = slices.Clone(p.Omitted), slices.Clone(p.Notes)
+	p.Omitted = slices.Clone(p.Omitted)
+	p.Notes = slices.Clone(p.Notes)
 	return p
 }
 
@@ -91,7 +92,8 @@ func Open(path string, asJSON, restart bool) (*Download, error) {
 	if info, err := os.Stat(path); err != nil || info.Size() < d.Size {
 		return nil, fmt.Errorf("%s, the download of an unfinished copy, is missing or cut short: remove what the copy wrote, then use --restart", path)
 	}
-	if d.Resumed = true; d.AsJSON != asJSON {
+	d.Resumed = true
+	if d.AsJSON != asJSON {
 		return nil, errors.New("an unfinished copy began with another value of --as-json: use the same, or --restart")
 	}
 	return d, nil
@@ -113,7 +115,8 @@ func (d *Download) Fetch(ctx context.Context, s *Source, t Target) (err error) {
 	if d.Resumed && id != d.SourceID {
 		return errors.New("an unfinished copy began with another database at this address: use its credentials, or --restart")
 	}
-	if d.SourceID = id; d.Phase == complete {
+	d.SourceID = id
+	if d.Phase == complete {
 		return nil
 	}
 	if err := os.MkdirAll(filepath.Dir(d.Path), 0o700); err != nil {

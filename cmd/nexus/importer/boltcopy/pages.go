@@ -71,7 +71,8 @@ func nextRange(blocks []int64, next, size int64) (first, last int64, found bool)
 func (d *Download) readEntities(ctx context.Context, s *Source) error {
 	p := nodePages
 	if d.Phase == readRelationships {
-		if p = relationshipPages; d.memgraph {
+		p = relationshipPages
+		if d.memgraph {
 			p = outgoingPages
 		}
 	}
@@ -114,7 +115,8 @@ func (d *Download) readPage(ctx context.Context, s *Source, query string, first,
 	if err != nil {
 		return err
 	}
-	if d.Next = last + 1; d.Report != nil {
+	d.Next = last + 1
+	if d.Report != nil {
 		d.Report(d.Progress)
 	}
 	if time.Since(d.saved) < saveEvery {

@@ -32,24 +32,30 @@ type rule struct {
 
 // statement returns the statement that creates the rule. clause stands after the name.
 func (r rule) statement(clause string) string {
-	names, properties := make([]string, len(r.labels)), make([]string, len(r.properties))
+	names := make([]string, len(r.labels))
+	properties := make([]string, len(r.properties))
 	for i, label := range r.labels {
 		names[i] = ast.QuoteName(label)
 	}
 	for i, key := range r.properties {
 		properties[i] = "e." + ast.QuoteName(key)
 	}
-	pattern, tokens, list := "e", "labels(e)", strings.Join(properties, ", ")
+	pattern := "e"
+	tokens := "labels(e)"
+	list := strings.Join(properties, ", ")
 	if len(names) > 0 {
 		pattern += ":" + strings.Join(names, "|")
 	}
 	if r.relationship {
-		pattern, tokens = ")-["+pattern+"]-(", "type(e)"
+		pattern = ")-[" + pattern + "]-("
+		tokens = "type(e)"
 	}
-	what, rest := r.index+" INDEX", "ON ("+list+")"
+	what := r.index + " INDEX"
+	rest := "ON (" + list + ")"
 	switch r.index {
 	case "":
-		what, rest = "CONSTRAINT", "REQUIRE ("+list+") IS "+r.requirement
+		what = "CONSTRAINT"
+		rest = "REQUIRE (" + list + ") IS " + r.requirement
 	case "LOOKUP":
 		rest = "ON EACH " + tokens
 	case "FULLTEXT":

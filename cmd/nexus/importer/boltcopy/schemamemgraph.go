@@ -86,7 +86,8 @@ func (d *Download) memgraphIndex(listed row) (rule, bool) {
 	case kind == "point":
 		r.index = "POINT"
 	case text != nil && len(r.properties) > 0:
-		r.index, r.name = "FULLTEXT", text[1]
+		r.index = "FULLTEXT"
+		r.name = text[1]
 	default:
 		d.Omitted.add(fmt.Sprintf("the index %.100q on %.60q %.200q: an index needs a label or type, and names its properties, none of them nested",
 			kind, listed.text("label"), r.properties), "")
@@ -99,7 +100,9 @@ var memgraphMetrics = map[string]string{"cos": "cosine", "l2sq": "euclidean"}
 func (d *Download) appendVectorIndexes(ctx context.Context, s *Source, rules []rule) ([]rule, error) {
 	indexes, err := d.listSchema(ctx, s, "vector indexes", "SHOW VECTOR INDEX INFO")
 	for _, listed := range indexes {
-		name, label, similarity := listed.text("index_name"), strings.TrimPrefix(listed.text("label"), ":"), memgraphMetrics[listed.text("metric")]
+		name := listed.text("index_name")
+		label := strings.TrimPrefix(listed.text("label"), ":")
+		similarity := memgraphMetrics[listed.text("metric")]
 		if similarity == "" || strings.ContainsAny(label, "*|&") {
 			d.Omitted.add(fmt.Sprintf("the vector index %.60q: it must have one label or type, and the metric cos or l2sq", name), "")
 			continue

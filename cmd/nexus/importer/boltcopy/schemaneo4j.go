@@ -43,7 +43,8 @@ func (d *Download) neo4jRules(ctx context.Context, s *Source) ([]rule, error) {
 		if id, found := owned[r.name]; found {
 			r.id = id
 		}
-		if r.requirement = requirementOf(constraint); r.requirement == "" {
+		r.requirement = requirementOf(constraint)
+		if r.requirement == "" {
 			d.Omitted.add(fmt.Sprintf("the constraint %.60q: %.200q is not supported", r.name, strings.TrimSpace(constraint.text("type")+" "+constraint.text("propertyType"))), "")
 			continue
 		}
@@ -68,9 +69,11 @@ func ruleOf(listed row) rule {
 func (d *Download) describeIndex(r *rule, listed row) bool {
 	options, _ := listed["options"].(map[string]any)
 	r.settings, _ = options["indexConfig"].(map[string]any)
-	switch r.index = listed.text("type"); r.index {
+	r.index = listed.text("type")
+	switch r.index {
 	case "BTREE": // Neo4j 4's, whose settings are for points
-		r.index, r.settings = "RANGE", nil
+		r.index = "RANGE"
+		r.settings = nil
 	case "RANGE", "TEXT", "POINT", "LOOKUP", "FULLTEXT":
 	case "VECTOR":
 		for _, key := range slices.Sorted(maps.Keys(r.settings)) {

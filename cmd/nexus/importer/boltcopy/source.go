@@ -75,7 +75,8 @@ func Connect(ctx context.Context, a Address, password string, roots *x509.CertPo
 		auth = neo4j.BasicAuth(a.User, password, "")
 	}
 	driver, err := neo4j.NewDriver(a.URL, auth, func(c *config.Config) {
-		c.TelemetryDisabled, c.TlsConfig = true, &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+		c.TelemetryDisabled = true
+		c.TlsConfig = &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
 	})
 	if err != nil {
 		return nil, err
@@ -188,7 +189,8 @@ func (s *Source) list(ctx context.Context, text string) (rows []row, err error) 
 	err = retry(ctx, func() error {
 		rows = nil
 		return s.run(ctx, text, nil, func(r *neo4j.Record) error {
-			if rows = append(rows, r.AsMap()); len(rows) > maxListed {
+			rows = append(rows, r.AsMap())
+			if len(rows) > maxListed {
 				return fmt.Errorf("more than %d rows", maxListed)
 			}
 			return nil

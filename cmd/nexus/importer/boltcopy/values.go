@@ -181,9 +181,11 @@ func temporal(sent any) (value.Value, error) {
 	case time.Time:
 		return dateTime(v)
 	case dbtype.Duration: // Memgraph's nanoseconds can be negative
-		seconds, nanos := v.Seconds+int64(v.Nanos)/value.NanosPerSecond, int64(v.Nanos)%value.NanosPerSecond
+		seconds := v.Seconds + int64(v.Nanos)/value.NanosPerSecond
+		nanos := int64(v.Nanos) % value.NanosPerSecond
 		if nanos < 0 {
-			seconds, nanos = seconds-1, nanos+value.NanosPerSecond
+			seconds--
+			nanos += value.NanosPerSecond
 		}
 		return value.DurationOf(value.Duration{Months: v.Months, Days: v.Days, Seconds: seconds, Nanos: int32(nanos)}), nil
 	}

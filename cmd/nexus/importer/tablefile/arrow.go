@@ -53,7 +53,8 @@ func annotateFromArrow(file *parquet.File, types []leafType) (err error) {
 		if c == nil { // a program has dropped the column, and kept the metadata
 			continue
 		}
-		leaves, budget := leavesOf(c), 2*len(file.Metadata().Schema)
+		leaves := leavesOf(c)
+		budget := 2 * len(file.Metadata().Schema)
 		described := arrowLeaves(field, &budget)
 		if budget < 0 {
 			return errors.New("it has more fields than the file")
@@ -78,7 +79,8 @@ func leavesOf(c *parquet.Column) (leaves []*parquet.Column) {
 // arrowLeaves returns the leaves of a field. Each field that it visits takes one from the budget.
 func arrowLeaves(field flatTable, budget *int) (leaves []flatTable) {
 	for child := range field.children(fieldChildren) {
-		if *budget--; *budget < 0 {
+		*budget--
+		if *budget < 0 {
 			return nil
 		}
 		leaves = append(leaves, arrowLeaves(child, budget)...)
@@ -121,7 +123,8 @@ func (t flatTable) follow(at int) flatTable { return flatTable{t.data, at + t.wo
 
 // position returns where a field is, or 0 if it is absent.
 func (t flatTable) position(field int) int {
-	layout, slot := t.data[t.at-t.word(t.at):], 4+2*field
+	layout := t.data[t.at-t.word(t.at):]
+	slot := 4 + 2*field
 	if slot >= int(binary.LittleEndian.Uint16(layout)) || binary.LittleEndian.Uint16(layout[slot:]) == 0 {
 		return 0
 	}

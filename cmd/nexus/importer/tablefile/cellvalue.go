@@ -69,7 +69,8 @@ const (
 // temporal converts a number of days, to the millisecond as spreadsheets do.
 func (w *workbook) temporal(kind value.Kind, days float64) value.Value {
 	millis := int64(math.Round(days * secondsPerDay * 1000))
-	seconds, nanos := time.UnixMilli(millis).Unix(), int32(time.UnixMilli(millis).Nanosecond())
+	seconds := time.UnixMilli(millis).Unix()
+	nanos := int32(time.UnixMilli(millis).Nanosecond())
 	switch {
 	case kind == value.KindDuration, kind == value.KindLocalTime && (millis < 0 || seconds >= secondsPerDay && days < 366): // a sum of hours, not a day of 1900
 		return value.DurationOf(value.Duration{Seconds: seconds, Nanos: nanos})
@@ -78,7 +79,8 @@ func (w *workbook) temporal(kind value.Kind, days float64) value.Value {
 	case w.epoch.Year() == 1899 && days >= 0 && days < 60: // Excel counts a 29 February 1900
 		seconds += secondsPerDay
 	}
-	if seconds += w.epoch.Unix(); millis%(secondsPerDay*1000) == 0 {
+	seconds += w.epoch.Unix()
+	if millis%(secondsPerDay*1000) == 0 {
 		return value.DateOf(value.Date{EpochDays: seconds / secondsPerDay})
 	}
 	return value.LocalDateTimeOf(value.LocalDateTime{EpochSeconds: seconds, Nano: nanos})

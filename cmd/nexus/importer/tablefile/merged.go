@@ -63,7 +63,8 @@ func (f *filler) fill(line int, cells []source.Cell) []source.Cell {
 	for _, m := range f.open {
 		for column := m.left; column <= min(m.right, len(f.row)-1); column++ {
 			f.row[column] = m.cell
-			f.row[column].FromAbove, f.row[column].FromLeft = line > m.top, column > m.left
+			f.row[column].FromAbove = line > m.top
+			f.row[column].FromLeft = column > m.left
 		}
 	}
 	return f.row

@@ -81,7 +81,8 @@ func parseMasks(code string) (masks []mask) {
 	for _, token := range append(formatToken.FindAllString(code, -1), ";") {
 		switch parts := condition.FindStringSubmatch(token); {
 		case token == ";":
-			if masks = append(masks, m); m.comparison == "" {
+			masks = append(masks, m)
+			if m.comparison == "" {
 				return masks
 			}
 			m = mask{}

@@ -50,7 +50,8 @@ func (m pandasMetadata) addIndex(table *source.Table, rows int) (levels []rangeI
 		case r.length() != int64(rows):
 			table.Notes = append(table.Notes, fmt.Sprintf("left out: the index %.60s of pandas, which describes other rows than the file has; to_parquet(index=True) stores it", name))
 		default:
-			table.Columns, levels = append(table.Columns, name), append(levels, r)
+			table.Columns = append(table.Columns, name)
+			levels = append(levels, r)
 		}
 	}
 	return levels

@@ -33,12 +33,14 @@ func decodeParquet(in io.ReaderAt, size int64, scratch *Scratch) (_ *source.Tabl
 	if err != nil {
 		return nil, err
 	}
-	columns, from := file.Root().Columns(), scratch.size
+	columns := file.Root().Columns()
+	from := scratch.size
 	if len(columns) == 0 {
 		return nil, errors.New("it has no columns")
 	}
 	a := &assembler{columns: columns, leaves: make([][]parquet.Value, len(file.Schema().Columns())), texts: make([]bool, len(columns))}
-	table, pandas := &source.Table{Format: "parquet"}, pandasMetadataOf(file)
+	table := &source.Table{Format: "parquet"}
+	pandas := pandasMetadataOf(file)
 	if a.types, err = leafTypes(file, pandas); err != nil {
 		return nil, err
 	}
@@ -55,7 +57,9 @@ func decodeParquet(in io.ReaderAt, size int64, scratch *Scratch) (_ *source.Tabl
 		return nil, fmt.Errorf("it is damaged: it has %d of its %d rows", a.rows, file.NumRows())
 	}
 	a.describe(table)
-	index, texts := pandas.addIndex(table, a.rows), a.texts // the reader must not keep a, and with it the footer
+	// the reader must not keep a, and with it the footer
+	index := pandas.addIndex(table, a.rows)
+	texts := a.texts
 	read, err := scratch.rows(from)
 	table.ReadCells = func(visit rowFunc) error {
 		return read(func(line int, cells []source.Cell) error {
@@ -76,7 +80,8 @@ func decodeParquet(in io.ReaderAt, size int64, scratch *Scratch) (_ *source.Tabl
 // describe names the columns, and says what became of values that no property holds as they are.
 func (a *assembler) describe(table *source.Table) {
 	for at, c := range a.columns {
-		if table.Columns = append(table.Columns, c.Name()); a.texts[at] {
+		table.Columns = append(table.Columns, c.Name())
+		if a.texts[at] {
 			table.Notes = append(table.Notes, c.Name()+" is text, because a long or a double cannot hold all its numbers")
 		}
 	}
@@ -103,7 +108,8 @@ type assembler struct {
 func (a *assembler) readGroup(group parquet.RowGroup, check *groupCheck, scratch *Scratch) error {
 	rows := group.Rows()
 	defer rows.Close()
-	batch, cells := make([]parquet.Row, 64), make([]source.Cell, len(a.columns))
+	batch := make([]parquet.Row, 64)
+	cells := make([]source.Cell, len(a.columns))
 	for {
 		n, err := rows.ReadRows(batch)
 		for _, row := range batch[:n] {
@@ -113,8 +119,10 @@ func (a *assembler) readGroup(group parquet.RowGroup, check *groupCheck, scratch
 				return true
 			})
 			for at, c := range a.columns {
-				a.inexact, a.failure = false, nil
-				if cells[at] = (source.Cell{Value: a.field(nil, c)}); a.failure != nil {
+				a.inexact = false
+				a.failure = nil
+				cells[at] = source.Cell{Value: a.field(nil, c)}
+				if a.failure != nil {
 					cells[at] = source.Cell{Value: value.String(a.failure.Error()), Error: true}
 				}
 				a.texts[at] = a.texts[at] || a.inexact && c.Leaf()

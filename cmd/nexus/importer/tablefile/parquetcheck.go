@@ -24,10 +24,12 @@ func newGroupCheck(group *format.RowGroup, types []leafType) *groupCheck {
 	g := &groupCheck{wantRows: group.NumRows, chunks: make([]chunkCheck, len(types))}
 	for i := range types {
 		c, footer := &g.chunks[i], &group.Columns[i].MetaData
-		c.name, c.footer = types[i].name, footer
+		c.name = types[i].name
+		c.footer = footer
 		// Statistics.Min and Max are older, and their writers disagree about the order.
 		if stats, kind := &footer.Statistics, parquet.Kind(footer.Type); len(stats.MinValue) > 0 && len(stats.MaxValue) > 0 {
-			if c.compare = types[i].order(kind); c.compare != nil {
+			c.compare = types[i].order(kind)
+			if c.compare != nil {
 				c.least, c.greatest = kind.Value(stats.MinValue), kind.Value(stats.MaxValue)
 			}
 		}
@@ -69,8 +71,11 @@ func (c *chunkCheck) add(values []parquet.Value) {
 		} else if isNaN(v) {
 			c.nans++
 		} else if c.compare != nil {
-			low, high := c.compare(v, c.least), c.compare(v, c.greatest)
-			c.outside, c.metLeast, c.metGreatest = c.outside || low < 0 || high > 0, c.metLeast || low == 0, c.metGreatest || high == 0
+			low := c.compare(v, c.least)
+			high := c.compare(v, c.greatest)
+			c.outside = c.outside || low < 0 || high > 0
+			c.metLeast = c.metLeast || low == 0
+			c.metGreatest = c.metGreatest || high == 0
 		}
 	}
 }
@@ -112,7 +117,8 @@ func (l *leafType) order(kind parquet.Kind) func(v, bound parquet.Value) int {
 		return parquet.DoubleType.Compare
 	case isText: // a bound may be cut short
 		return func(v, bound parquet.Value) int {
-			text, limit := v.ByteArray(), bound.ByteArray()
+			text := v.ByteArray()
+			limit := bound.ByteArray()
 			return bytes.Compare(text[:min(len(text), len(limit))], limit)
 		}
 	}

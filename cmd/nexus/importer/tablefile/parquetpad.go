@@ -28,7 +28,8 @@ func padded(in io.ReaderAt, size int64, scratch *Scratch) (_ *io.SectionReader, 
 		return nil, err
 	}
 	const magic = "PAR1"
-	footer, start := file.Metadata(), scratch.size
+	footer := file.Metadata()
+	start := scratch.size
 	if err := scratch.write([]byte(magic)); err != nil {
 		return nil, err
 	}
@@ -49,8 +50,10 @@ func padded(in io.ReaderAt, size int64, scratch *Scratch) (_ *io.SectionReader, 
 // copyChunk appends the pages of a column chunk to the copy that begins at start, and makes chunk describe them there.
 func copyChunk(in io.ReaderAt, chunk *format.ColumnMetaData, scratch *Scratch, start int64) error {
 	pages := bufio.NewReader(io.NewSectionReader(in, cmp.Or(chunk.DictionaryPageOffset, chunk.DataPageOffset), chunk.TotalCompressedSize))
-	headers, from := thrift.NewDecoder(new(thrift.CompactProtocol).NewReader(pages)), scratch.size
-	chunk.DictionaryPageOffset, chunk.DataPageOffset = 0, from-start
+	headers := thrift.NewDecoder(new(thrift.CompactProtocol).NewReader(pages))
+	from := scratch.size
+	chunk.DictionaryPageOffset = 0
+	chunk.DataPageOffset = from - start
 	for values := int64(0); values < chunk.NumValues; {
 		var header format.PageHeader
 		if err := headers.Decode(&header); err != nil {
@@ -65,16 +68,22 @@ func copyChunk(in io.ReaderAt, chunk *format.ColumnMetaData, scratch *Scratch, s
 		if encoding := max(v1.Encoding, v2.Encoding); encoding == format.PlainDictionary || encoding == format.RLEDictionary {
 			page = append(page, make([]byte, maxGroupBytes)...)
 		}
-		header.CRC, header.CompressedPageSize, header.UncompressedPageSize = 0, int32(len(page)), int32(len(page))
+		header.CRC = 0
+		header.CompressedPageSize = int32(len(page))
+		header.UncompressedPageSize = int32(len(page))
 		encoded, err := thrift.Marshal(new(thrift.CompactProtocol), &header)
 		if err := cmp.Or(err, scratch.write(encoded), scratch.write(page)); err != nil {
 			return err
 		}
-		if values += int64(v1.NumValues) + int64(v2.NumValues); header.Type == format.DictionaryPage {
-			chunk.DictionaryPageOffset, chunk.DataPageOffset = from-start, scratch.size-start
+		values += int64(v1.NumValues) + int64(v2.NumValues)
+		if header.Type == format.DictionaryPage {
+			chunk.DictionaryPageOffset = from - start
+			chunk.DataPageOffset = scratch.size - start
 		}
 	}
-	chunk.Codec, chunk.TotalCompressedSize, chunk.TotalUncompressedSize = format.Uncompressed, scratch.size-from, scratch.size-from
+	chunk.Codec = format.Uncompressed
+	chunk.TotalCompressedSize = scratch.size - from
+	chunk.TotalUncompressedSize = scratch.size - from
 	return nil
 }
 

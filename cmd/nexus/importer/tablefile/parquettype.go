@@ -32,7 +32,8 @@ func leafTypes(file *parquet.File, pandas pandasMetadata) ([]leafType, error) {
 	elements := file.Metadata().Schema // the same columns, depth first
 	visit = func(c *parquet.Column) {
 		element := elements[0]
-		if elements = elements[1:]; c.Leaf() {
+		elements = elements[1:]
+		if c.Leaf() {
 			t := leafType{name: strings.Join(c.Path(), "."), logical: element.LogicalType.Value}
 			if converted := c.Type().LogicalType(); t.logical == nil && converted != nil { // the annotation of old writers
 				t.logical = converted.Value

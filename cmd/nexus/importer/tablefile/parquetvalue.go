@@ -62,7 +62,9 @@ func (l *leafType) value(v parquet.Value) (_ value.Value, exact bool) {
 
 // interval converts months, days and milliseconds.
 func interval(b []byte) value.Value {
-	months, days, millis := binary.LittleEndian.Uint32(b), binary.LittleEndian.Uint32(b[4:]), binary.LittleEndian.Uint32(b[8:])
+	months := binary.LittleEndian.Uint32(b)
+	days := binary.LittleEndian.Uint32(b[4:])
+	millis := binary.LittleEndian.Uint32(b[8:])
 	return value.DurationOf(value.Duration{Months: int64(months), Days: int64(days), Seconds: int64(millis / 1000), Nanos: int32(millis % 1000 * 1e6)})
 }
 
@@ -143,7 +145,8 @@ func decimal(v parquet.Value, scale int) (_ value.Value, exact bool) {
 
 // half converts a number in IEEE 754's binary16.
 func half(bits uint16) float64 {
-	exponent, fraction := int(bits>>10&0x1f), float64(bits&0x3ff)
+	exponent := int(bits >> 10 & 0x1f)
+	fraction := float64(bits & 0x3ff)
 	x := math.Ldexp(1024+fraction, exponent-25)
 	switch {
 	case exponent == 0:

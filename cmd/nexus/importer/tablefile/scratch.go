@@ -28,7 +28,8 @@ func NewScratch(file *os.File, limit int64) *Scratch {
 
 // write appends bytes. They can be read after a flush.
 func (s *Scratch) write(data []byte) error {
-	if s.size += int64(len(data)); s.size > s.limit {
+	s.size += int64(len(data))
+	if s.size > s.limit {
 		return s.tooLarge()
 	}
 	_, err := s.out.Write(data)
@@ -45,7 +46,8 @@ func (s *Scratch) keep(in io.Reader) (*io.SectionReader, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.size += size; s.size > s.limit {
+	s.size += size
+	if s.size > s.limit {
 		return nil, s.tooLarge()
 	}
 	return io.NewSectionReader(s.file, s.size-size, size), s.out.Flush()
@@ -60,7 +62,8 @@ const (
 
 func appendCell(row []byte, cell source.Cell) []byte {
 	flags := len(row)
-	if row = append(row, 0); cell.Error {
+	row = append(row, 0)
+	if cell.Error {
 		row[flags] |= isError
 	}
 	if !cell.Value.IsNull() {
@@ -76,12 +79,14 @@ func appendCell(row []byte, cell source.Cell) []byte {
 
 func decodeCell(row []byte) (cell source.Cell, rest []byte, err error) {
 	flags, rest := row[0], row[1:]
-	if cell.Error = flags&isError != 0; flags&hasValue != 0 {
+	cell.Error = flags&isError != 0
+	if flags&hasValue != 0 {
 		cell.Value, rest, err = value.DecodeAliasing(rest)
 	}
 	if flags&hasText != 0 && err == nil {
 		var text value.Value
-		if text, rest, err = value.DecodeAliasing(rest); err == nil {
+		text, rest, err = value.DecodeAliasing(rest)
+		if err == nil {
 			cell.Text = text.Str()
 		}
 	}
@@ -92,7 +97,8 @@ func decodeCell(row []byte) (cell source.Cell, rest []byte, err error) {
 func (s *Scratch) add(line int, cells []source.Cell) error {
 	row := s.encoded[:0]
 	for _, cell := range cells {
-		if row = appendCell(row, cell); len(row) > sheet.MaxRowBytes {
+		row = appendCell(row, cell)
+		if len(row) > sheet.MaxRowBytes {
 			return rowTooLarge(line)
 		}
 	}
@@ -112,7 +118,8 @@ type rowFunc = func(line int, cells []source.Cell) error
 
 // rows returns the reader of the rows that were added since the size was from.
 func (s *Scratch) rows(from int64) (func(rowFunc) error, error) {
-	file, size := s.file, s.size-from
+	file := s.file
+	size := s.size - from
 	return func(visit rowFunc) error {
 		in := bufio.NewReaderSize(io.NewSectionReader(file, from, size), int(min(size, 64<<10)))
 		var cells []source.Cell

@@ -37,7 +37,8 @@ func (w *workbook) readStrings(part string) error {
 		resident = append(resident, text[:min(len(text), residentBytes-len(resident))]...)
 		return w.scratch.write(text)
 	})
-	if s.resident = string(resident); err != nil {
+	s.resident = string(resident)
+	if err != nil {
 		return err
 	}
 	return w.scratch.out.Flush()
@@ -49,7 +50,9 @@ func (w *workbook) sharedString(number string) (string, error) {
 	if err != nil || n < 0 || n >= len(s.bounds)-1 {
 		return "", fmt.Errorf("it is damaged: there is no string %.20q", number)
 	}
-	first, from, to := s.bounds[0], s.bounds[n], s.bounds[n+1]
+	first := s.bounds[0]
+	from := s.bounds[n]
+	to := s.bounds[n+1]
 	if to-first <= int64(len(s.resident)) {
 		return s.resident[from-first : to-first], nil
 	}

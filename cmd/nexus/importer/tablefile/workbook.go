@@ -97,13 +97,16 @@ func partName(name string) string {
 
 // readRelated reads the styles and the strings, and returns all relationships by their ids.
 func (w *workbook) readRelated() (map[string]relationship, error) {
-	related, styles, texts := map[string]relationship{}, "xl/styles.xml", "xl/sharedstrings.xml"
+	related := map[string]relationship{}
+	styles := "xl/styles.xml"
+	texts := "xl/sharedstrings.xml"
 	err := w.readPart("xl/_rels/workbook.xml.rels", func(_ *xmlReader, e xml.StartElement) error {
 		r := relationship{path.Base(attribute(e, "Type")), attribute(e, "Target")}
 		if !strings.HasPrefix(r.part, "/") {
 			r.part = path.Join("xl", r.part)
 		}
-		switch r.part = partName(r.part); r.kind {
+		r.part = partName(r.part)
+		switch r.kind {
 		case "styles":
 			styles = r.part
 		case "sharedStrings":

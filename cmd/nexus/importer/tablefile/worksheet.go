@@ -36,7 +36,8 @@ type worksheet struct {
 
 // table decodes a sheet, or says why it is left out.
 func (w *workbook) table(part string) (_ *source.Table, leftOut string, _ error) {
-	s, from := &worksheet{workbook: w}, w.scratch.size
+	s := &worksheet{workbook: w}
+	from := w.scratch.size
 	switch err := w.readPart(part, s.readSection); {
 	case err != nil:
 		return nil, "", err
@@ -101,14 +102,18 @@ func (s *worksheet) readRow(x *xmlReader, e xml.StartElement) error {
 		}
 		s.line = int(line)
 	}
-	s.cells, s.rowBytes, s.column = s.cells[:0], 0, -1
+	s.cells = s.cells[:0]
+	s.rowBytes = 0
+	s.column = -1
 	if err := x.each("c", func(e xml.StartElement) error { return s.readCell(x, e) }); err != nil || len(s.cells) == 0 {
 		return err
 	}
 	if s.hiddenRow == "" && isTrue(attribute(e, "hidden")) {
 		s.hiddenRow = strconv.Itoa(s.line)
 	}
-	if s.rows, s.width = s.rows+1, max(s.width, len(s.cells)); s.rows*s.width > maxSheetCells {
+	s.rows++
+	s.width = max(s.width, len(s.cells))
+	if s.rows*s.width > maxSheetCells {
 		return fmt.Errorf("it has more than %d cells up to column %s: save it as CSV", maxSheetCells, columnName(s.width-1))
 	}
 	return s.scratch.add(s.line, s.cells)
@@ -161,7 +166,8 @@ func (s *worksheet) set(cell source.Cell) error {
 		if cell.Value.Str() == "" {
 			return nil
 		}
-		if s.rowBytes += len(cell.Value.Str()); s.rowBytes > sheet.MaxRowBytes {
+		s.rowBytes += len(cell.Value.Str())
+		if s.rowBytes > sheet.MaxRowBytes {
 			return rowTooLarge(s.line)
 		}
 	}

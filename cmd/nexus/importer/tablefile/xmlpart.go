@@ -105,7 +105,8 @@ func (x *xmlReader) appendText(text []byte) ([]byte, error) {
 			return nil, err
 		}
 		data, _ := token.(xml.CharData)
-		if text = append(text, data...); len(text) > sheet.MaxRowBytes {
+		text = append(text, data...)
+		if len(text) > sheet.MaxRowBytes {
 			return nil, errLongText
 		}
 	}

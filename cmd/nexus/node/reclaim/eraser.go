@@ -96,7 +96,8 @@ func (e *Eraser) Status() types.NodeErasure {
 	e.collect()
 	status := types.NodeErasure{ErasedThrough: e.through, Running: e.pass != nil, WaitsFor: e.obstacle}
 	if since := e.owed().since; !since.IsZero() {
-		status.PendingSince, status.Deadline = new(since.UTC()), new(since.Add(e.config.Deadline).UTC())
+		status.PendingSince = new(since.UTC())
+		status.Deadline = new(since.Add(e.config.Deadline).UTC())
 		status.Overdue = time.Since(since) > e.config.Deadline
 	}
 	return status
@@ -115,7 +116,11 @@ func (e *Eraser) collect() (applied uint64) {
 	applied = e.config.Machine.Applied()
 	d := e.config.Machine.Reclaimer().TakeDeletions()
 	if d.Replaced {
-		e.waiting, e.pass, e.obstacle, e.through, d.FirstMs = e.owed(), nil, "", 0, 0
+		e.waiting = e.owed()
+		e.pass = nil
+		e.obstacle = ""
+		e.through = 0
+		d.FirstMs = 0
 	}
 	if d.Last != 0 {
 		e.waiting = e.waiting.plus(debt{e.plausible(time.UnixMilli(d.FirstMs)), d.Last})
@@ -147,7 +152,8 @@ func (e *Eraser) Run(ctx context.Context, node *raft.Node) {
 			e.config.Logger.Warn("could not erase deleted data yet", "error", err)
 		}
 		pause, wake := tickEvery, e.wake
-		if failing = err != nil; failing {
+		failing = err != nil
+		if failing {
 			pause, wake = retryAfter, nil
 		}
 		select {
@@ -192,7 +198,8 @@ func (e *Eraser) current() *pass {
 	}
 	age := time.Since(e.waiting.since)
 	if e.through < e.requested && e.requested <= applied || e.late(e.waiting) || age >= e.config.Deadline/2 && e.settled() {
-		e.pass, e.waiting = newPass(e, e.waiting, applied), debt{}
+		e.pass = newPass(e, e.waiting, applied)
+		e.waiting = debt{}
 	}
 	return e.pass
 }
@@ -220,10 +227,12 @@ func (e *Eraser) advance(ctx context.Context) error {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.collect(); e.pass != p { // the store was replaced
+	e.collect()
+	if e.pass != p { // the store was replaced
 		return nil
 	}
-	if e.obstacle = obstacle; obstacle == "" {
+	e.obstacle = obstacle
+	if obstacle == "" {
 		e.pass, e.through = nil, p.index
 		e.config.Logger.Info("deleted data is erased", "index", p.index, "took", time.Since(p.began).Round(time.Millisecond))
 	}

@@ -36,7 +36,8 @@ func (e *Eraser) load(applied uint64) {
 	if err != nil || saved.Format != recordFormat {
 		saved = record{}
 	}
-	switch e.saved = saved; {
+	e.saved = saved
+	switch {
 	case saved.Pending:
 		e.waiting = debt{since: earlier(saved.Time, time.Now()), last: applied}
 	case saved.Index != applied: // the node has crashed, or an earlier release has run

@@ -59,9 +59,13 @@ func largest(types fn.Types) (all []value.Value) {
 			value.String(strings.Repeat(" ", largeText)), value.String("x"))
 	}
 	if types.Has(value.KindList) {
-		numbers, texts, lists := make([]value.Value, largeItems), make([]value.Value, largeItems), make([]value.Value, largeItems)
+		numbers := make([]value.Value, largeItems)
+		texts := make([]value.Value, largeItems)
+		lists := make([]value.Value, largeItems)
 		for i := range numbers {
-			numbers[i], texts[i], lists[i] = value.Int(int64(i)), value.String("y"), value.List([]value.Value{value.Null})
+			numbers[i] = value.Int(int64(i))
+			texts[i] = value.String("y")
+			lists[i] = value.List([]value.Value{value.Null})
 		}
 		all = append(all, value.List(numbers), value.List(texts), value.List(lists))
 	}
@@ -73,7 +77,8 @@ func largest(types fn.Types) (all []value.Value) {
 		all = append(all, value.VectorOf(v))
 	}
 	if types.Has(value.KindMap) {
-		names, values := make([]string, largeItems), make([]value.Value, largeItems)
+		names := make([]string, largeItems)
+		values := make([]value.Value, largeItems)
 		for i := range names {
 			names[i] = fmt.Sprint("k", i)
 		}
@@ -141,7 +146,8 @@ func (b Budgets) judge(t *testing.T, f *fn.Function, args []value.Value) {
 func within(t *testing.T, f *fn.Function, args []value.Value, w *watched) (result value.Value, err error) {
 	t.Helper()
 	c := NewContext()
-	c.Graph, c.Budget = graph.Empty(), w
+	c.Graph = graph.Empty()
+	c.Budget = w
 	over := make(chan struct{})
 	go func() {
 		result, err = f.Eval(c, args)

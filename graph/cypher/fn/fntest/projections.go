@@ -19,7 +19,8 @@ func (p Projections) All() map[string]fn.Projection { return maps.Clone(p) }
 func (p Projections) Update(name string, change func(fn.Projection) (fn.Projection, error)) error {
 	next, err := change(p[name])
 	if err == nil {
-		if p[name] = next; next == nil {
+		p[name] = next
+		if next == nil {
 			delete(p, name)
 		}
 	}

@@ -42,7 +42,8 @@ func (s *Source) Cut(v value.Value) value.Value {
 		}
 		return value.List(items)
 	case value.KindMap:
-		keys, items := make([]string, v.Map().Len()), s.take(v.Map().Len())
+		keys := make([]string, v.Map().Len())
+		items := s.take(v.Map().Len())
 		for i := range keys {
 			key, item := v.Map().At(i)
 			keys[i], items[i] = s.Text(key), s.Cut(item)
@@ -63,7 +64,8 @@ func (s *Source) Retained(survivors ...any) bool {
 	memory := weak.Make(s.memory)
 	s.memory = nil
 	for range 2 { // a sync.Pool holds on for one collection
-		if runtime.GC(); memory.Value() == nil {
+		runtime.GC()
+		if memory.Value() == nil {
 			return false
 		}
 	}

@@ -35,7 +35,8 @@ func checkCutoff(ops plan.Pipeline, at int) error {
 			}
 			return nil
 		case *plan.Aggregate:
-			allowed, grouped = len(o.Keys) > 0, true
+			allowed = len(o.Keys) > 0
+			grouped = true
 		case *plan.Project, *plan.Optional:
 			allowed = true
 		case *plan.CallSubquery:

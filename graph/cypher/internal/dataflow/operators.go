@@ -115,7 +115,8 @@ func (w *walker) patternStep(op plan.Op) {
 		w.write(o.Symbols()...)
 	case *plan.Repeat:
 		w.search(&o.Search)
-		if w.repetition(o.Body); o.Pruned {
+		w.repetition(o.Body)
+		if o.Pruned {
 			w.repetition(o.Backward)
 		}
 		w.expand(&o.Expand, true)

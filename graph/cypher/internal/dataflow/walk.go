@@ -61,7 +61,8 @@ type walker struct {
 
 func walk(p *plan.Plan, verifying bool) *walker {
 	w := &walker{plan: p, verifying: verifying, valid: make([]bool, p.Query.Width)}
-	w.lastRead, w.spans = make([]int, p.Query.Width), map[plan.Op]span{}
+	w.lastRead = make([]int, p.Query.Width)
+	w.spans = map[plan.Op]span{}
 	for _, probe := range p.Probes {
 		w.inner(append(plan.Pipeline{probe.Start}, probe.Checks...))
 		if probe.Page != nil && probe.Page.Rival != nil {
@@ -102,7 +103,8 @@ func (w *walker) write(symbols ...*bind.Symbol) {
 
 func (w *walker) writeSlot(slot int) {
 	if !w.valid[slot] {
-		w.valid[slot], w.written = true, append(w.written, slot)
+		w.valid[slot] = true
+		w.written = append(w.written, slot)
 	}
 }
 

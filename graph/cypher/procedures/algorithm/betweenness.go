@@ -20,7 +20,9 @@ type BetweennessOptions struct {
 // It returns ErrOverflow if two nodes have more shortest paths than a float64 can count.
 func Betweenness(r Runner, g *Graph, o BetweennessOptions) (CentralityResult, error) {
 	n, m := g.Nodes(), newMeter(r)
-	count, scratch, sample := min(o.SamplingSize, n), brandesBytes, 0
+	count := min(o.SamplingSize, n)
+	scratch := brandesBytes
+	sample := 0
 	if g.Weights != nil {
 		scratch += nodeQueueBytes
 	}
@@ -35,7 +37,8 @@ func Betweenness(r Runner, g *Graph, o BetweennessOptions) (CentralityResult, er
 	}
 	var sources []queueEntry
 	if count < n {
-		if sources = sampleByDegree(m, g, count, o.SamplingSeed); m.err != nil {
+		sources = sampleByDegree(m, g, count, o.SamplingSeed)
+		if m.err != nil {
 			return CentralityResult{}, m.err
 		}
 	}
@@ -79,7 +82,8 @@ func sumDependencies(m *meter, g *Graph, workers []*brandes) []float64 {
 				sum.add(b.totals[u])
 			}
 		}
-		if scores[u] = sum.float(); g.Undirected {
+		scores[u] = sum.float()
+		if g.Undirected {
 			scores[u] /= 2
 		}
 	}

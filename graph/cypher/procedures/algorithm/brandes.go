@@ -28,7 +28,9 @@ func newBrandes(g *Graph) *brandes {
 	n := g.Nodes()
 	b := &brandes{g: g, totals: make([]fixedPoint, n), order: make([]uint32, 0, n), paths: make([]float64, n), credit: make([]float64, n)}
 	if g.Weights == nil {
-		b.levels, b.byPlace, b.sorter = make([]uint32, 0, n+1), make([]float64, n), newNodeSorter(n)
+		b.levels = make([]uint32, 0, n+1)
+		b.byPlace = make([]float64, n)
+		b.sorter = newNodeSorter(n)
 	} else {
 		b.distance, b.queue = make([]float64, n), newNodeQueue(n)
 	}
@@ -57,13 +59,15 @@ func (b *brandes) from(m *meter, source uint32) error {
 // countByLevel is a breadth-first search. A level's counts are copied to byPlace before it is expanded, so the inner loop
 // may add to every neighbour without asking for its level.
 func (b *brandes) countByLevel(m *meter, source uint32) error {
-	order, paths := append(b.order[:0], source), b.paths
+	order := append(b.order[:0], source)
+	paths := b.paths
 	b.levels = b.levels[:0]
 	for first, end := 0, 1; first < end && m.err == nil; first, end = end, len(order) {
 		b.levels = append(b.levels, uint32(first))
 		b.sorter.sortIfLarge(m, order[first:end])
 		for i := first; i < end && !m.spend(1); i++ {
-			if b.byPlace[i] = paths[order[i]]; !finite(b.byPlace[i]) {
+			b.byPlace[i] = paths[order[i]]
+			if !finite(b.byPlace[i]) {
 				return overflow("the number of shortest paths")
 			}
 		}
@@ -112,12 +116,16 @@ func (b *brandes) settle(u uint32, paths, successors float64) float64 {
 
 // countByDistance is Dijkstra's algorithm.
 func (b *brandes) countByDistance(m *meter, source uint32) error {
-	g, paths, distance := b.g, b.paths, b.distance
-	b.order, distance[source] = b.order[:0], 0
+	g := b.g
+	paths := b.paths
+	distance := b.distance
+	b.order = b.order[:0]
+	distance[source] = 0
 	b.queue.lower(source, 0)
 	for len(b.queue.entries) > 0 && !m.spend(heapCost(len(b.queue.entries))) {
 		u := b.queue.pop()
-		if b.order = append(b.order, u); !finite(paths[u]) || !finite(distance[u]) {
+		b.order = append(b.order, u)
+		if !finite(paths[u]) || !finite(distance[u]) {
 			return overflow("the number or the cost of shortest paths")
 		}
 		for s := g.edges(u); m.next(&s); {

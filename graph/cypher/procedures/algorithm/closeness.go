@@ -33,11 +33,13 @@ func Closeness(r Runner, g *Graph, o ClosenessOptions) (CentralityResult, error)
 		var sources, distance uint64
 		for _, s := range workers {
 			if s != nil {
-				sources, distance = sources+s.nodes[u].sources, distance+s.nodes[u].distance
+				sources += s.nodes[u].sources
+				distance += s.nodes[u].distance
 			}
 		}
 		if distance > 0 {
-			if scores[u] = float64(sources) / float64(distance); o.UseWassermanFaust {
+			scores[u] = float64(sources) / float64(distance)
+			if o.UseWassermanFaust {
 				scores[u] *= float64(sources) / float64(n-1)
 			}
 		}
@@ -75,10 +77,13 @@ func newMultiSearch(g *Graph) *multiSearch {
 }
 
 func (s *multiSearch) run(m *meter, first, end int) {
-	s.frontier, s.reached = s.frontier[:0], s.reached[:0]
+	s.frontier = s.frontier[:0]
+	s.reached = s.reached[:0]
 	for u := first; u < end; u++ {
-		s.nodes[u].seen, s.nodes[u].fresh = 1<<(u-first), 1<<(u-first)
-		s.frontier, s.reached = append(s.frontier, uint32(u)), append(s.reached, uint32(u))
+		s.nodes[u].seen = 1 << (u - first)
+		s.nodes[u].fresh = 1 << (u - first)
+		s.frontier = append(s.frontier, uint32(u))
+		s.reached = append(s.reached, uint32(u))
 	}
 	for depth := uint64(1); len(s.frontier) > 0 && m.err == nil; depth++ {
 		s.expand(m)
@@ -112,7 +117,8 @@ func (s *multiSearch) arrive(m *meter, depth uint64) {
 	for i := 0; i < len(s.next) && !m.spend(2); i++ {
 		v := s.next[i]
 		node := &s.nodes[v]
-		node.fresh, s.arriving[v] = s.arriving[v]&^node.seen, 0
+		node.fresh = s.arriving[v] &^ node.seen
+		s.arriving[v] = 0
 		if node.fresh == 0 {
 			continue
 		}
@@ -120,7 +126,9 @@ func (s *multiSearch) arrive(m *meter, depth uint64) {
 			s.reached = append(s.reached, v)
 		}
 		count := uint64(bits.OnesCount64(node.fresh))
-		node.seen, node.sources, node.distance = node.seen|node.fresh, node.sources+count, node.distance+count*depth
+		node.seen |= node.fresh
+		node.sources += count
+		node.distance += count * depth
 		s.frontier = append(s.frontier, v)
 	}
 }

@@ -33,7 +33,9 @@ type clustering struct {
 
 // clusteringBytes includes one coarse graph as large as the input. One is enough, since each level is built from the input.
 func clusteringBytes(g *Graph, seeds []int64) int {
-	n, edges, symmetric := g.Nodes(), len(g.Targets), 0
+	n := g.Nodes()
+	edges := len(g.Targets)
+	symmetric := 0
 	if !g.Undirected {
 		edges *= 2
 		symmetric = graphBytes(n, edges, g.Weights != nil)
@@ -54,7 +56,8 @@ func newClustering(m *meter, g *Graph, seeds []int64, gamma float64) (*clusterin
 		if int64(len(g.Targets)) > math.MaxUint32/2 {
 			return nil, overflow("the number of relationships")
 		}
-		if g = transpose(m, g, true); m.err != nil {
+		g = transpose(m, g, true)
+		if m.err != nil {
 			return nil, m.err
 		}
 	}
@@ -88,7 +91,8 @@ func (c *clustering) startAtInput() {
 		for s := g.edges(u); c.m.next(&s); {
 			for i, v := range g.Targets[s.lo:s.hi] {
 				w := g.weight(uint32(s.lo + i))
-				if strength += w; v == u {
+				strength += w
+				if v == u {
 					inside += w
 				}
 			}
@@ -123,9 +127,11 @@ func (c *clustering) move(u uint32) float64 {
 	expected := c.gamma * strength / c.total
 	stay := c.links.sum(own) - float64(expected*(c.volume[own]-strength))
 	// The margin keeps rounding errors in the volumes from moving a node back and forth for ever.
-	to, best := own, stay+float64(1e-12*strength*max(1, c.gamma))
+	to := own
+	best := stay + float64(1e-12*strength*max(1, c.gamma))
 	if best < 0 && c.size[own] > 1 {
-		to, best = c.unused[len(c.unused)-1], 0
+		to = c.unused[len(c.unused)-1]
+		best = 0
 	}
 	for s := whole(len(c.links.entries)); c.m.next(&s); {
 		for _, link := range c.links.entries[s.lo:s.hi] {
@@ -134,7 +140,8 @@ func (c *clustering) move(u uint32) float64 {
 			}
 		}
 	}
-	if c.links.reset(c.m); to == own {
+	c.links.reset(c.m)
+	if to == own {
 		return 0
 	}
 	if c.size[to] == 0 {
@@ -142,8 +149,10 @@ func (c *clustering) move(u uint32) float64 {
 	}
 	c.community[u], c.volume[to], c.volume[own] = to, c.volume[to]+strength, c.volume[own]-strength
 	c.size[to]++
-	if c.size[own]--; c.size[own] == 0 {
-		c.unused, c.volume[own] = append(c.unused, own), 0
+	c.size[own]--
+	if c.size[own] == 0 {
+		c.unused = append(c.unused, own)
+		c.volume[own] = 0
 	}
 	return (best - stay) / c.total * 2
 }

@@ -25,7 +25,8 @@ func WCC(r Runner, g *Graph, o WCCOptions) (ComponentsResult, error) {
 	if err != nil {
 		return ComponentsResult{}, err
 	}
-	sets, ids := make(disjointSets, n), make([]int64, n)
+	sets := make(disjointSets, n)
+	ids := make([]int64, n)
 	identity(m, sets)
 	for u := uint32(0); int(u) < n && m.err == nil; u++ {
 		root := sets.find(m, u)
@@ -115,7 +116,9 @@ func (t *tarjan) enter(u uint32) {
 func (t *tarjan) search(m *meter, root uint32) {
 	for t.enter(root); len(t.calls) > 0; {
 		call := &t.calls[len(t.calls)-1]
-		edge, low, end := call.edge, call.low, t.g.Offsets[call.node+1]
+		edge := call.edge
+		low := call.low
+		end := t.g.Offsets[call.node+1]
 		pause := edge + min(end-edge, stride)
 		for ; edge < pause && t.place[t.g.Targets[edge]] != 0; edge++ {
 			low = min(low, t.place[t.g.Targets[edge]])
@@ -139,12 +142,14 @@ func (t *tarjan) leave(m *meter, call tarjanCall) {
 		caller.low = min(caller.low, call.low)
 		return
 	}
-	members, smallest := t.open[call.low-1:], call.node
+	members := t.open[call.low-1:]
+	smallest := call.node
 	t.open = t.open[:call.low-1]
 	for i := 0; i < len(members) && !m.spend(1); i++ {
 		smallest = min(smallest, members[i])
 	}
 	for i := 0; i < len(members) && !m.spend(1); i++ {
-		t.ids[members[i]], t.place[members[i]] = int64(smallest), none
+		t.ids[members[i]] = int64(smallest)
+		t.place[members[i]] = none
 	}
 }

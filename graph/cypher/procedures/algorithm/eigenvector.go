@@ -41,7 +41,8 @@ func (p *powerIteration) start(m *meter, g *Graph, sources []uint32) {
 	fill(m, p.factors, 1)
 	for u := uint32(0); g.Weights != nil && int(u) < g.Nodes() && !m.spend(1); u++ {
 		if degree := positiveDegree(m, g, u); degree > 0 {
-			if p.factors[u] = 1 / degree; !finite(degree) || !finite(p.factors[u]) {
+			p.factors[u] = 1 / degree
+			if !finite(degree) || !finite(p.factors[u]) {
 				m.fail(overflow("the sum of a node's relationship weights"))
 			}
 		}

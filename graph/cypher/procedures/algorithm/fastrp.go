@@ -45,7 +45,9 @@ func row(matrix []float32, u uint32, width int) []float32 {
 // their edges' weights, and returns the weighted sum of these vectors, each scaled to length 1 (Chen and others, 2019).
 // Weights must be finite. It returns ErrOverflow if a vector leaves the range of float32.
 func FastRP(r Runner, g *Graph, o FastRPOptions) (FastRPResult, error) {
-	n, m, dimension := g.Nodes(), newMeter(r), o.EmbeddingDimension
+	n := g.Nodes()
+	m := newMeter(r)
+	dimension := o.EmbeddingDimension
 	featureWidth := min(int(float64(dimension)*o.PropertyRatio), dimension)
 	if err := reserve(r, product(3*4, n, dimension), product(4, o.FeatureDimension, featureWidth), 2*jobBytes(r, 0, 0)); err != nil {
 		return FastRPResult{}, err
@@ -108,7 +110,8 @@ func sparseRandom(m *meter, vector []float32, rng random, scale float64) {
 
 func (p *projection) initialise(m *meter, _, block int) error {
 	for u, end := p.g.block(block); u < end && m.err == nil; u++ {
-		vector, id := row(p.current, u, p.EmbeddingDimension), uint64(u)
+		vector := row(p.current, u, p.EmbeddingDimension)
+		id := uint64(u)
 		if p.NodeIDs != nil {
 			id = p.NodeIDs[u]
 		}
@@ -153,7 +156,8 @@ func (p *projection) averageStrip(m *meter, u uint32, sum []float32, column int)
 		return p.current[int(g.Targets[e])*p.EmbeddingDimension+column:][:len(sum)], float32(g.weight(e) * share)
 	}
 	fill(m, sum, 0)
-	e, end := g.Offsets[u], g.Offsets[u+1]
+	e := g.Offsets[u]
+	end := g.Offsets[u+1]
 	for ; end-e >= 4 && !m.spend(len(sum)+4); e += 4 {
 		a, wa := neighbour(e)
 		b, wb := neighbour(e + 1)
@@ -183,10 +187,12 @@ func (p *projection) contribute(m *meter, u uint32, vector []float32, weight flo
 	if squares == 0 {
 		return
 	}
-	embedding, scale := row(p.embeddings, u, len(vector)), weight/math.Sqrt(squares)
+	embedding := row(p.embeddings, u, len(vector))
+	scale := weight / math.Sqrt(squares)
 	for s := whole(len(vector)); m.next(&s); {
 		for i := s.lo; i < s.hi; i++ {
-			if embedding[i] += float32(scale * float64(vector[i])); !finite(float64(embedding[i])) {
+			embedding[i] += float32(scale * float64(vector[i]))
+			if !finite(float64(embedding[i])) {
 				m.fail(overflow("an embedding"))
 			}
 		}

@@ -85,7 +85,10 @@ func dot(m *meter, a, b []float64) float64 {
 	for s := whole(len(a)); m.next(&s); {
 		x, y := a[s.lo:s.hi], b[s.lo:s.hi]
 		for ; len(x) >= 4 && len(y) >= 4; x, y = x[4:], y[4:] {
-			s0, s1, s2, s3 = s0+float64(x[0]*y[0]), s1+float64(x[1]*y[1]), s2+float64(x[2]*y[2]), s3+float64(x[3]*y[3])
+			s0 += float64(x[0] * y[0])
+			s1 += float64(x[1] * y[1])
+			s2 += float64(x[2] * y[2])
+			s3 += float64(x[3] * y[3])
 		}
 		for i := range x {
 			s0 += float64(x[i] * y[i])
@@ -112,7 +115,9 @@ func commonItems(m *meter, a, b []int64) (common int) {
 		case a[0] > b[0]:
 			b = b[1:]
 		default:
-			a, b, common = a[1:], b[1:], common+1
+			a = a[1:]
+			b = b[1:]
+			common++
 		}
 	}
 	return common

@@ -26,7 +26,8 @@ func (h *Heap[T]) Pop() T {
 	last := len(h.Items) - 1
 	root, item := h.Items[0], h.Items[last]
 	h.Items[last] = root
-	if h.Items = h.Items[:last]; last > 0 {
+	h.Items = h.Items[:last]
+	if last > 0 {
 		h.sink(0, item)
 	}
 	return root
@@ -41,7 +42,8 @@ func (h *Heap[T]) sink(i int, item T) {
 		if !h.Before(item, h.Items[child]) {
 			break
 		}
-		h.Items[i], i = h.Items[child], child
+		h.Items[i] = h.Items[child]
+		i = child
 	}
 	h.Items[i] = item
 }
@@ -97,7 +99,8 @@ func newNodeQueue(nodes int) nodeQueue {
 
 // lower adds a node, or gives it a key that is not higher than its present one.
 func (q *nodeQueue) lower(node uint32, key float64) {
-	entry, i := queueEntry{key, node}, int(q.position[node])-1
+	entry := queueEntry{key, node}
+	i := int(q.position[node]) - 1
 	if i < 0 {
 		i = len(q.entries)
 		q.entries = append(q.entries, entry)
@@ -126,7 +129,8 @@ func (q *nodeQueue) pop() uint32 {
 		i = least
 	}
 	q.put(i, entry)
-	q.entries, q.position[root] = q.entries[:size], 0
+	q.entries = q.entries[:size]
+	q.position[root] = 0
 	return root
 }
 

@@ -17,7 +17,8 @@ type HierarchyResult struct {
 
 // renumber makes labels consecutive, in order of appearance, and returns how many there are. They must be below len(labels).
 func (c *clustering) renumber(labels []uint32) int {
-	n, count := len(labels), uint32(0)
+	n := len(labels)
+	count := uint32(0)
 	fill(c.m, c.number[:n], none)
 	for u := 0; u < n && !c.m.spend(1); u++ {
 		if c.number[labels[u]] == none {
@@ -31,15 +32,20 @@ func (c *clustering) renumber(labels []uint32) int {
 
 // coarsen replaces the level by one with a node for each of count consecutive labels. It leaves community to the caller.
 func (c *clustering) coarsen(labels []uint32, count int) {
-	m, g, next := c.m, c.input, &c.coarse
-	if c.groupMembers(labels, count); m.err != nil {
+	m := c.m
+	g := c.input
+	next := &c.coarse
+	c.groupMembers(labels, count)
+	if m.err != nil {
 		return
 	}
 	if next.Offsets == nil {
 		edges := len(g.Targets)
 		*next = Graph{make([]uint32, 0, g.Nodes()+1), make([]uint32, 0, edges), make([]float64, 0, edges), true}
 	}
-	next.Offsets, next.Targets, next.Weights = append(next.Offsets[:0], 0), next.Targets[:0], next.Weights[:0]
+	next.Offsets = append(next.Offsets[:0], 0)
+	next.Targets = next.Targets[:0]
+	next.Weights = next.Weights[:0]
 	for k := 0; k < count && m.err == nil; k++ {
 		for i := c.starts[k]; i < c.starts[k+1] && m.err == nil; i++ {
 			for s := g.edges(c.members[i]); m.next(&s); {
@@ -51,8 +57,10 @@ func (c *clustering) coarsen(labels []uint32, count int) {
 		c.strength[k], c.inside[k] = 0, c.links.sum(uint32(k))
 		for i := 0; i < len(c.links.entries) && !m.spend(1); i++ {
 			link := c.links.entries[i]
-			if c.strength[k] += link.sum; link.key != uint32(k) {
-				next.Targets, next.Weights = append(next.Targets, link.key), append(next.Weights, link.sum)
+			c.strength[k] += link.sum
+			if link.key != uint32(k) {
+				next.Targets = append(next.Targets, link.key)
+				next.Weights = append(next.Weights, link.sum)
 			}
 		}
 		c.links.reset(m)

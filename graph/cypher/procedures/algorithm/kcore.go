@@ -23,7 +23,9 @@ func KCore(r Runner, g *Graph) (KCoreResult, error) {
 	}
 	result := KCoreResult{Cores: make([]int64, n)}
 	// The degree of a removed node is not used again, and is at most k, so further decrements never make it k.
-	degree, remaining, removed := make([]uint32, n), make([]uint32, n), make([]uint32, 0, n)
+	degree := make([]uint32, n)
+	remaining := make([]uint32, n)
+	removed := make([]uint32, 0, n)
 	for u := uint32(0); int(u) < n && !m.spend(1); u++ {
 		degree[u], remaining[u] = uint32(g.degree(u)), u
 	}
@@ -39,10 +41,12 @@ func KCore(r Runner, g *Graph) (KCoreResult, error) {
 		}
 		remaining = kept
 		for i := 0; i < len(removed) && m.err == nil; i++ {
-			result.Cores[removed[i]], result.Degeneracy = int64(k), int64(k)
+			result.Cores[removed[i]] = int64(k)
+			result.Degeneracy = int64(k)
 			for s := g.edges(removed[i]); m.next(&s); {
 				for _, v := range g.Targets[s.lo:s.hi] {
-					if degree[v]--; degree[v] == k {
+					degree[v]--
+					if degree[v] == k {
 						removed = append(removed, v)
 					}
 				}

@@ -44,18 +44,23 @@ const (
 func KNN(r Runner, g *Graph, o KNNOptions) (KNNResult, error) {
 	n, m := g.Nodes(), newMeter(r)
 	d := &descent{KNNOptions: o, g: g, width: min(max(o.TopK, leastWidth), max(n-1, 0))}
-	if d.exact = n <= max(1, product(exactFactor, d.width, d.width)); !d.exact {
+	d.exact = n <= max(1, product(exactFactor, d.width, d.width))
+	if !d.exact {
 		d.sample = int(math.Ceil(o.SampleRate * float64(d.width)))
 		d.linkWidth = d.width + 2*d.sample
 	}
-	k, tasks := min(o.TopK, d.width), (n+knnTaskNodes-1)/knnTaskNodes
+	k := min(o.TopK, d.width)
+	tasks := (n + knnTaskNodes - 1) / knnTaskNodes
 	lists := product(16, n, d.width+k)
 	rounding := min(lists/8, 16<<10) // of two arrays to pages
 	err := reserve(r, lists, rounding, product(8, n, d.linkWidth), 4*n, product(len(o.Features), rounded(measureBytes*n)+256), jobBytes(r, tasks, 8*n))
 	if err != nil {
 		return KNNResult{}, err
 	}
-	d.best, d.links, d.incoming, d.seen = make([]near, n*d.width), make([]link, n*d.linkWidth), make([]uint32, n), make([][]uint64, r.Workers())
+	d.best = make([]near, n*d.width)
+	d.links = make([]link, n*d.linkWidth)
+	d.incoming = make([]uint32, n)
+	d.seen = make([][]uint64, r.Workers())
 	for _, f := range o.Features {
 		d.measures = append(d.measures, newMeasure(m, f))
 	}
@@ -65,7 +70,8 @@ func KNN(r Runner, g *Graph, o KNNOptions) (KNNResult, error) {
 			return KNNResult{}, err
 		}
 		settled := float64(d.updates.Swap(0)) <= o.DeltaThreshold*float64(len(d.best))
-		if result.DidConverge = d.exact || d.iteration > 0 && settled; result.DidConverge || d.iteration == o.MaxIterations {
+		result.DidConverge = d.exact || d.iteration > 0 && settled
+		if result.DidConverge || d.iteration == o.MaxIterations {
 			break
 		}
 		d.sampleLinks(m)
@@ -128,13 +134,16 @@ func (d *descent) sampleLinks(m *meter) {
 		for i := len(best) - 1; i >= 0; i-- { // the end of a heap has its better elements
 			l := best[i].link
 			if l.fresh {
-				if fresh++; fresh > d.sample {
+				fresh++
+				if fresh > d.sample {
 					continue
 				}
 			}
 			d.linksOf(u)[i], best[i].fresh = l, false
-			reservoir, at := d.linksOf(l.node)[d.width:], int(d.incoming[l.node])
-			if d.incoming[l.node]++; at >= len(reservoir) {
+			reservoir := d.linksOf(l.node)[d.width:]
+			at := int(d.incoming[l.node])
+			d.incoming[l.node]++
+			if at >= len(reservoir) {
 				at = rng.below(at + 1)
 			}
 			if at < len(reservoir) {
@@ -152,7 +161,9 @@ func (d *descent) improve(m *meter, worker, task int) error {
 	c := candidates{d: d, m: m, seen: d.seen[worker]}
 	for c.node = uint32(task * knnTaskNodes); int(c.node) < min(n, (task+1)*knnTaskNodes) && !m.spend(1); c.node++ {
 		c.stamp = uint64(d.iteration+1)<<32 | uint64(c.node)
-		c.rng, c.seen[c.node], c.best = newRandom(d.RandomSeed, c.stamp), c.stamp, Heap[near]{d.bestOf(c.node), nearer}
+		c.rng = newRandom(d.RandomSeed, c.stamp)
+		c.seen[c.node] = c.stamp
+		c.best = Heap[near]{d.bestOf(c.node), nearer}
 		if d.iteration == 0 {
 			c.initial()
 		} else {
@@ -219,12 +230,14 @@ func (c *candidates) offer(v uint32) {
 	if c.seen[v] == c.stamp || c.m.spend(heapCost(d.width)+len(d.measures)) {
 		return
 	}
-	c.seen[v], c.considered = c.stamp, c.considered+1
+	c.seen[v] = c.stamp
+	c.considered++
 	one := near{link: link{v, true}}
 	for i := range d.measures {
 		one.similarity += d.measures[i].similarity(c.m, c.node, v)
 	}
-	switch one.similarity /= float64(len(d.measures)); {
+	one.similarity /= float64(len(d.measures))
+	switch {
 	case len(c.best.Items) < d.width:
 		c.best.Push(one)
 	case one.similarity > c.best.Items[0].similarity:

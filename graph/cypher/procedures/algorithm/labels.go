@@ -74,7 +74,8 @@ func (p *propagation) iterate(m *meter) (changed bool) {
 		if label == p.labels[u] {
 			continue
 		}
-		p.labels[u], changed = label, true
+		p.labels[u] = label
+		changed = true
 		for s := g.edges(u); g.Undirected && m.next(&s); {
 			for _, v := range g.Targets[s.lo:s.hi] {
 				p.stable[v] = false

@@ -76,7 +76,8 @@ func (l *leiden) improve() error {
 		}
 		modularity := l.modularity()
 		copyAll(l.m, l.community, l.cluster)
-		if l.startAtInput(); modularity-previous <= l.o.Tolerance {
+		l.startAtInput()
+		if modularity-previous <= l.o.Tolerance {
 			break
 		}
 		previous = modularity
@@ -90,10 +91,12 @@ func (l *leiden) round(completed func() error) (converged bool, err error) {
 		l.moveUntilStable()
 		n := l.level.Nodes()
 		communities := l.renumber(l.community[:n])
-		if converged = communities == n; converged && level > 0 {
+		converged = communities == n
+		if converged && level > 0 {
 			break
 		}
-		parts, last := 0, converged || level+1 >= l.o.MaxLevels
+		parts := 0
+		last := converged || level+1 >= l.o.MaxLevels
 		if !last {
 			l.measureCommunities()
 			gain := l.refine()
@@ -126,14 +129,17 @@ func (l *leiden) moveUntilStable() {
 	fill(l.m, l.waiting[:n], true)
 	for head, queued := 0, n; queued > 0 && l.m.err == nil; {
 		u := l.order[head]
-		head, queued, l.waiting[u] = (head+1)%n, queued-1, false
+		head = (head + 1) % n
+		queued--
+		l.waiting[u] = false
 		if l.move(u) == 0 {
 			continue
 		}
 		for s := g.edges(u); l.m.next(&s); {
 			for _, v := range g.Targets[s.lo:s.hi] {
 				if !l.waiting[v] && l.community[v] != l.community[u] {
-					l.order[(head+queued)%n], l.waiting[v] = v, true
+					l.order[(head+queued)%n] = v
+					l.waiting[v] = true
 					queued++
 				}
 			}
@@ -154,7 +160,10 @@ func (l *leiden) refine() (gain float64) {
 				}
 			}
 		}
-		l.part[u], l.partSize[u], l.partVolume[u], l.outer[u] = u, 1, l.strength[u], outer
+		l.part[u] = u
+		l.partSize[u] = 1
+		l.partVolume[u] = l.strength[u]
+		l.outer[u] = outer
 	}
 	l.rng.permutation(l.m, l.order[:n])
 	for i := 0; i < n && !l.m.spend(2); i++ {
@@ -182,7 +191,9 @@ func (l *leiden) join(u uint32) float64 {
 		}
 	}
 	expected := l.gamma * l.strength[u] / l.total
-	chosen, chosenGain, best := tallyEntry{key: u}, 0.0, math.Inf(-1)
+	chosen := tallyEntry{key: u}
+	chosenGain := 0.0
+	best := math.Inf(-1)
 	for i := 0; i < len(l.links.entries) && !l.m.spend(8); i++ {
 		link := l.links.entries[i]
 		gain := link.sum - float64(expected*l.partVolume[link.key])
@@ -190,10 +201,13 @@ func (l *leiden) join(u uint32) float64 {
 			continue
 		}
 		if score := gain - float64(max(l.o.Theta, 0)*math.Log(-math.Log(l.rng.unit()))); score > best {
-			chosen, chosenGain, best = link, gain, score
+			chosen = link
+			chosenGain = gain
+			best = score
 		}
 	}
-	if l.links.reset(l.m); chosen.key != u {
+	l.links.reset(l.m)
+	if chosen.key != u {
 		l.part[u], l.partSize[u] = chosen.key, 0
 		l.partSize[chosen.key]++
 		l.partVolume[chosen.key] += l.strength[u]

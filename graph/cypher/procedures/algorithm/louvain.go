@@ -69,7 +69,8 @@ func (l *louvain) ascend(r Runner) (converged bool, err error) {
 	for level := 0; level < l.o.MaxLevels && !converged && l.m.err == nil; level++ {
 		gain := l.sweep()
 		count := l.renumber(l.community[:l.level.Nodes()])
-		if converged = count == l.level.Nodes(); converged && level > 0 {
+		converged = count == l.level.Nodes()
+		if converged && level > 0 {
 			break
 		}
 		// Seeds may leave nothing to gain in the first level, and still be worth merging in the second.
@@ -101,7 +102,8 @@ func (l *louvain) sweep() (total float64) {
 				gain += l.move(uint32(u))
 			}
 		}
-		if total += gain; gain <= max(l.o.Tolerance, 0) {
+		total += gain
+		if gain <= max(l.o.Tolerance, 0) {
 			break
 		}
 	}

@@ -73,7 +73,8 @@ func whole(n int) span { return span{end: n} }
 // next advances to the next piece of a span and counts it, for loops too tight to count each element.
 // It returns false at the end of the span or of the run.
 func (m *meter) next(s *span) bool {
-	s.lo, s.hi = s.hi, min(s.end, s.hi+stride)
+	s.lo = s.hi
+	s.hi = min(s.end, s.hi+stride)
 	return !m.spend(s.hi-s.lo+1) && s.lo < s.hi
 }
 

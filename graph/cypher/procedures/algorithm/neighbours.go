@@ -33,7 +33,8 @@ func newNeighbourIndex(m *meter, g *Graph, o NodeSimilarityOptions, compared int
 			eachNeighbour(m, g, u, func(v uint32, _ float64) { cursor[v]++ })
 		}
 	}
-	if prefixSums(m, cursor); m.err != nil {
+	prefixSums(m, cursor)
+	if m.err != nil {
 		return nil, m.err
 	}
 	x.holders = Graph{Offsets: offsets[:n+1], Targets: make([]uint32, cursor[n])}
@@ -42,10 +43,12 @@ func newNeighbourIndex(m *meter, g *Graph, o NodeSimilarityOptions, compared int
 	}
 	for a := 0; a < compared && m.err == nil; a++ {
 		eachNeighbour(m, g, x.nodes[a], func(v uint32, weight float64) {
-			if x.holders.Targets[cursor[v]] = uint32(a); g.Weights != nil {
+			x.holders.Targets[cursor[v]] = uint32(a)
+			if g.Weights != nil {
 				x.holders.Weights[cursor[v]] = weight
 			}
-			if cursor[v]++; o.Metric == Cosine {
+			cursor[v]++
+			if o.Metric == Cosine {
 				weight = float64(weight * weight)
 			}
 			x.sizes[a] += weight
@@ -107,7 +110,9 @@ func (c *comparer) intersect(m *meter, x *neighbourIndex, a uint32) {
 
 // count writes each node to touched and keeps it only if it is new, since a branch there is not predictable.
 func (c *comparer) count(holders []uint32) {
-	common, touched, size := c.common, c.touched[:cap(c.touched)], len(c.touched)
+	common := c.common
+	touched := c.touched[:cap(c.touched)]
+	size := len(c.touched)
 	for _, b := range holders {
 		touched[size] = b
 		if math.Float64bits(common[b]) == 0 {

@@ -111,8 +111,10 @@ func guided(r Runner, g *Graph, source, target uint32, heuristic func(uint32) (f
 		return err
 	}
 	s := newSearch(m, g)
-	s.heuristic, s.estimate = heuristic, make([]float64, n)
-	if s.start(source, 0); s.reach(target) {
+	s.heuristic = heuristic
+	s.estimate = make([]float64, n)
+	s.start(source, 0)
+	if s.reach(target) {
 		if err := s.emit(target, visit); err != nil {
 			return err
 		}
@@ -138,7 +140,8 @@ const MetresPerNauticalMile = 1852
 // haversine returns the great-circle distance in metres between two points on the earth, given in degrees.
 func haversine(latitude1, longitude1, latitude2, longitude2 float64) float64 {
 	const earthRadius, radian = 6371000, math.Pi / 180
-	north, east := math.Sin((latitude2-latitude1)*radian/2), math.Sin((longitude2-longitude1)*radian/2)
+	north := math.Sin((latitude2 - latitude1) * radian / 2)
+	east := math.Sin((longitude2 - longitude1) * radian / 2)
 	h := float64(north*north) + float64(math.Cos(latitude1*radian)*math.Cos(latitude2*radian)*east*east)
 	return 2 * earthRadius * math.Asin(math.Sqrt(min(max(h, 0), 1)))
 }
@@ -166,7 +169,8 @@ func BFS(r Runner, g *Graph, o BFSOptions) (BFSResult, error) {
 		return BFSResult{}, err
 	}
 	wanted, _ := markNodes(m, n, o.Targets)
-	order, seen := append(make([]uint32, 0, n), o.Source), make([]bool, n)
+	order := append(make([]uint32, 0, n), o.Source)
+	seen := make([]bool, n)
 	seen[o.Source] = true
 	if wanted != nil && wanted[o.Source] {
 		return finish(m, BFSResult{order})
@@ -177,13 +181,17 @@ func BFS(r Runner, g *Graph, o BFSOptions) (BFSResult, error) {
 				if seen[v] {
 					continue
 				}
-				if order, seen[v] = append(order, v), true; wanted != nil && wanted[v] {
+				order = append(order, v)
+				seen[v] = true
+				if wanted != nil && wanted[v] {
 					return finish(m, BFSResult{order})
 				}
 			}
 		}
-		if i++; i == levelEnd {
-			depth, levelEnd = depth+1, len(order)
+		i++
+		if i == levelEnd {
+			depth++
+			levelEnd = len(order)
 		}
 	}
 	return finish(m, BFSResult{order})

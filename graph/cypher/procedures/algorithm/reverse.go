@@ -24,7 +24,8 @@ func reverse(m *meter, g *Graph) *Graph {
 // transpose sorts the edges by target with a counting sort. With both, each node also keeps its own edges, ahead of the
 // reversed ones: the result is then undirected, but its edges are not sorted.
 func transpose(m *meter, g *Graph, both bool) *Graph {
-	n, edges := g.Nodes(), len(g.Targets)
+	n := g.Nodes()
+	edges := len(g.Targets)
 	// cursor is the offsets shifted by one: when a node's edges have been written, its cursor is the next node's offset.
 	offsets := make([]uint32, n+2)
 	cursor := offsets[1:]

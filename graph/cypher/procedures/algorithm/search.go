@@ -48,7 +48,11 @@ func (s *search) start(source uint32, cost float64) {
 		s.queue.position[s.reached[i]] = 0
 	}
 	if s.m.err == nil {
-		s.reached, s.queue.entries, s.settled, s.source, s.current = s.reached[:0], s.queue.entries[:0], 0, source, none
+		s.reached = s.reached[:0]
+		s.queue.entries = s.queue.entries[:0]
+		s.settled = 0
+		s.source = source
+		s.current = none
 		s.improve(source, cost, step{none, none})
 	}
 }
@@ -85,7 +89,9 @@ func (s *search) reach(target uint32) bool {
 }
 
 func (s *search) expand(u uint32) {
-	g, cost, base := s.g, s.cost, s.cost[u]
+	g := s.g
+	cost := s.cost
+	base := s.cost[u]
 	restricted := s.banned != nil && u == s.source
 	for e := g.edges(u); s.m.next(&e); {
 		for i, v := range g.Targets[e.lo:e.hi] {
@@ -128,7 +134,8 @@ func (s *search) evaluate(v uint32) {
 	if err == nil && !finite(estimate) {
 		err = &PropertyError{Node: v, Role: "estimated cost", Value: estimate}
 	}
-	if s.estimate[v] = estimate; err != nil {
+	s.estimate[v] = estimate
+	if err != nil {
 		s.m.fail(err)
 	}
 	s.m.spend(heuristicCost)
@@ -147,7 +154,8 @@ func (s *search) trace(target uint32) []uint32 {
 
 // describe returns the path that follows edges from a source, in the path buffer.
 func (s *search) describe(source uint32, edges []uint32) Path {
-	nodes, costs := s.path.Nodes[:len(edges)+1], s.path.Costs[:len(edges)+1]
+	nodes := s.path.Nodes[:len(edges)+1]
+	costs := s.path.Costs[:len(edges)+1]
 	nodes[0], costs[0] = source, 0
 	for i := 0; i < len(edges) && !s.m.spend(2); i++ {
 		nodes[i+1], costs[i+1] = s.g.Targets[edges[i]], costs[i]+s.g.weight(edges[i])

@@ -79,7 +79,8 @@ func (s *seeding) name(m *meter, community []uint32, t *tally, names []int64, vo
 		t.add(community[s.order[i]], 1)
 		if i+1 == len(s.order) || s.seeds[s.order[i+1]] != seed {
 			if best := t.heaviest(m); best.sum > votes[best.key] {
-				names[best.key], votes[best.key] = seed, best.sum
+				names[best.key] = seed
+				votes[best.key] = best.sum
 			}
 			t.reset(m)
 		}

@@ -71,7 +71,9 @@ func NodeSimilarity(r Runner, g *Graph, o NodeSimilarityOptions) (NodeSimilarity
 	if s.index, err = newNeighbourIndex(m, g, o, compared); err != nil {
 		return NodeSimilarityResult{}, err
 	}
-	s.rows, s.counts, s.workers = make([]SimilarPair, batch*s.k), make([]uint32, batch), make([]*comparer, r.Workers())
+	s.rows = make([]SimilarPair, batch*s.k)
+	s.counts = make([]uint32, batch)
+	s.workers = make([]*comparer, r.Workers())
 	s.result = Heap[SimilarPair]{make([]SimilarPair, 0, expected), pairOrder(o.BottomN > 0)}
 	compare := newJob(r, s.compare)
 	for ; s.first < compared && s.k > 0; s.first += batch {
@@ -126,7 +128,8 @@ func pairOrder(ascending bool) func(a, b SimilarPair) bool {
 
 // compare finds the best pairs of one node of the batch.
 func (s *similarity) compare(m *meter, worker, task int) error {
-	nodes, a := s.index.nodes, uint32(s.first+task)
+	nodes := s.index.nodes
+	a := uint32(s.first + task)
 	if s.workers[worker] == nil {
 		s.workers[worker] = newComparer(len(nodes), pairOrder(s.o.BottomK > 0))
 	}
@@ -149,14 +152,17 @@ func (s *similarity) compare(m *meter, worker, task int) error {
 func (s *similarity) offerTouched(m *meter, c *comparer, a uint32) {
 	nodes, sizes := s.index.nodes, s.index.sizes
 	// Scores outside these bounds cannot enter the heap, which spares most pairs the call.
-	least, most := s.o.SimilarityCutoff, math.Inf(1)
+	least := s.o.SimilarityCutoff
+	most := math.Inf(1)
 	for piece := whole(len(c.touched)); m.next(&piece); {
 		for _, b := range c.touched[piece.lo:piece.hi] {
 			score := s.o.Metric.score(c.common[b], sizes[a], sizes[b])
-			if c.common[b] = 0; score < least || score > most || b == a {
+			c.common[b] = 0
+			if score < least || score > most || b == a {
 				continue
 			}
-			if c.best.offer(SimilarPair{nodes[a], nodes[b], score}, s.k); m.spend(heapCost(s.k)) {
+			c.best.offer(SimilarPair{nodes[a], nodes[b], score}, s.k)
+			if m.spend(heapCost(s.k)) {
 				return
 			}
 			if len(c.best.Items) == s.k && s.o.BottomK > 0 {

@@ -59,7 +59,8 @@ func countTriangles(r Runner, g *Graph, maxDegree int64) (TriangleCountResult, e
 				result.Triangles[u] += c.triangles[u]
 			}
 		}
-		if result.Global += result.Triangles[u]; int64(g.degree(u)) > maxDegree {
+		result.Global += result.Triangles[u]
+		if int64(g.degree(u)) > maxDegree {
 			result.Triangles[u] = -1
 		}
 	}
@@ -71,9 +72,11 @@ func countTriangles(r Runner, g *Graph, maxDegree int64) (TriangleCountResult, e
 // and no node has more edges than the square root of the graph's (Chiba and Nishizeki, 1985).
 func orientByDegree(m *meter, g *Graph, maxDegree int64) *Graph {
 	n := g.Nodes()
-	offsets, targets := make([]uint32, n+1), make([]uint32, 0, len(g.Targets)/2+1)
+	offsets := make([]uint32, n+1)
+	targets := make([]uint32, 0, len(g.Targets)/2+1)
 	for u := uint32(0); int(u) < n && m.err == nil; u++ {
-		own, previous := uint64(g.degree(u))<<32|uint64(u), uint32(none)
+		own := uint64(g.degree(u))<<32 | uint64(u)
+		previous := uint32(none)
 		for s := g.edges(u); m.next(&s); {
 			for _, v := range g.Targets[s.lo:s.hi] {
 				if degree := g.degree(v); uint64(degree)<<32|uint64(v) > own && v != previous && int64(degree) <= maxDegree {
@@ -148,7 +151,9 @@ func LocalClusteringCoefficient(r Runner, g *Graph, o ClusteringCoefficientOptio
 	if !g.Undirected {
 		return result, ErrDirected
 	}
-	n, m, counting := g.Nodes(), newMeter(r), 0
+	n := g.Nodes()
+	m := newMeter(r)
+	counting := 0
 	if o.Triangles == nil {
 		counting = triangleBytes(r, g)
 	}

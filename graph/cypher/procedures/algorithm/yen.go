@@ -13,7 +13,8 @@ type YenOptions struct {
 // Yen calls visit with the K cheapest paths that repeat no node, in ascending order of cost (Yen, 1971). Parallel edges make
 // distinct paths. visit is called as by Dijkstra. Weights must not be negative. Candidate paths are reserved as they are found.
 func Yen(r Runner, g *Graph, o YenOptions, visit func(Path) error) error {
-	m, words := newMeter(r), len(g.Targets)/64+1
+	m := newMeter(r)
+	words := len(g.Targets)/64 + 1
 	if err := reserve(r, searchBytes*g.Nodes(), 8*words); err != nil {
 		return err
 	}
@@ -21,7 +22,8 @@ func Yen(r Runner, g *Graph, o YenOptions, visit func(Path) error) error {
 		return err
 	}
 	y := yen{search: newSearch(m, g), runner: r, target: o.Target}
-	y.banned, y.candidates.Before = make([]uint64, words), (*candidate).dearer
+	y.banned = make([]uint64, words)
+	y.candidates.Before = (*candidate).dearer
 	if err := y.deviate(nil, 0, o.Source, 0); err != nil {
 		return err
 	}
@@ -97,7 +99,8 @@ func (y *yen) branch(c *candidate, path Path) error {
 func (y *yen) toggleBans(c *candidate, fork int) {
 	for ; c != nil && !y.m.spend(1); c = c.parent {
 		edge := c.edges[fork]
-		if y.banned[edge/64] ^= 1 << (edge % 64); c.fork != fork {
+		y.banned[edge/64] ^= 1 << (edge % 64)
+		if c.fork != fork {
 			return
 		}
 	}
@@ -105,7 +108,8 @@ func (y *yen) toggleBans(c *candidate, fork int) {
 
 // deviate adds the cheapest path that follows parent for fork edges, which lead to the node spur at the given cost.
 func (y *yen) deviate(parent *candidate, fork int, spur uint32, cost float64) (err error) {
-	if y.start(spur, cost); !y.reach(y.target) {
+	y.start(spur, cost)
+	if !y.reach(y.target) {
 		return y.m.err
 	}
 	rest := y.trace(y.target)

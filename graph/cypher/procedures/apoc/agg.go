@@ -11,7 +11,8 @@ import (
 // aggregateFunctions are functions of a list. In a query, their first argument is a value of each row: the binder puts
 // collect() around it.
 func aggregateFunctions() []*fn.Function {
-	v, number := need("value", fn.List), need("number", fn.List)
+	v := need("value", fn.List)
+	number := need("number", fn.List)
 	shares := or("percentiles", fn.List, usualPercentiles)
 	limit := or("groupLimit", fn.Integer, value.Int(-1))
 	return []*fn.Function{
@@ -56,7 +57,8 @@ func nth(at int64) fn.Body {
 
 func sliceItems(_ *fn.Context, args []value.Value) (value.Value, error) {
 	count := int64(len(args[0].List()))
-	from, to := min(max(args[1].Int(), 0), count), count
+	from := min(max(args[1].Int(), 0), count)
+	to := count
 	if length := args[2].Int(); length >= 0 {
 		to = min(count, from+min(length, count))
 	}
@@ -143,7 +145,8 @@ func statistics(c *fn.Context, args []value.Value) (value.Value, error) {
 	if len(numbers) == 0 {
 		return record("min", value.Null, "minNonZero", value.Float(math.MaxInt64), "max", value.Null, "total", value.Int(0), "mean", value.Float(0), "stdev", value.Float(0)), nil
 	}
-	out, sorted := entries{context: c}, value.List(numbers)
+	out := entries{context: c}
+	sorted := value.List(numbers)
 	for _, share := range args[1].List() {
 		found, err := percentile(numbers, share)
 		if err != nil {
@@ -184,12 +187,14 @@ func statistics(c *fn.Context, args []value.Value) (value.Value, error) {
 // null.
 func extremeItems(sign int) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
-		best, found := value.Null, items{context: c}
+		best := value.Null
+		found := items{context: c}
 		for _, pair := range args[0].List() {
 			if pair.Kind() != value.KindList || len(pair.List()) != 2 {
 				return value.Null, invalid("expected pairs of an item and a value")
 			}
-			item, v := pair.List()[0], pair.List()[1]
+			item := pair.List()[0]
+			v := pair.List()[1]
 			if item.IsNull() || v.IsNull() {
 				continue
 			}
@@ -211,7 +216,8 @@ func extremeItems(sign int) fn.Body {
 }
 
 func graphOf(c *fn.Context, args []value.Value) (value.Value, error) {
-	nodes, relationships := &bag{context: c, newest: map[uint64]int32{}}, &bag{context: c, newest: map[uint64]int32{}}
+	nodes := &bag{context: c, newest: map[uint64]int32{}}
+	relationships := &bag{context: c, newest: map[uint64]int32{}}
 	var visit func(v value.Value) error
 	visit = func(v value.Value) error {
 		var inner []value.Value

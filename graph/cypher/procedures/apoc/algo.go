@@ -15,7 +15,9 @@ func algorithmProcedures() []*fn.Procedure {
 	between := func(more ...fn.Param) []fn.Param {
 		return append([]fn.Param{{Name: "startNode", Types: fn.Node}, {Name: "endNode", Types: fn.Node}, text("relTypesAndDirections")}, more...)
 	}
-	weight, config, weighted := text("weightPropertyName"), fn.Param{Name: "config", Types: fn.Map}, []string{"path", "weight"}
+	weight := text("weightPropertyName")
+	config := fn.Param{Name: "config", Types: fn.Map}
+	weighted := []string{"path", "weight"}
 	return []*fn.Procedure{{
 		Name: "apoc.algo.dijkstra", Description: "the path with the lowest sum of weights, or several, the lightest first. Weights cannot be negative",
 		Params:   between(weight, fn.Param{Name: "defaultWeight", Types: fn.Number}, fn.Param{Name: "numberOfWantedPaths", Types: fn.Integer}),
@@ -33,7 +35,8 @@ func algorithmProcedures() []*fn.Procedure {
 		Name: "apoc.algo.aStarConfig", Description: "the path with the lowest sum of weights, with a `config` such as `{weight: 'distance', default: 1.0}`", Params: between(config),
 		Columns: weighted, Call: func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 			s := settings{m: mapOrEmpty(args[3])}
-			key, otherwise := cmp.Or(s.text("weight"), "distance"), s.get("default", fn.Number)
+			key := cmp.Or(s.text("weight"), "distance")
+			otherwise := s.get("default", fn.Number)
 			if s.err != nil {
 				return s.err
 			}
@@ -101,7 +104,8 @@ func cycles(c *fn.Context, args []value.Value, yield func([]value.Value) error) 
 	s := settings{m: mapOrEmpty(args[1])}
 	depth := int(s.number("maxDepth", math.MaxInt32))
 	names, err := named(c, args[1], []string{"relTypes"})
-	if err = cmp.Or(err, s.err); err != nil {
+	err = cmp.Or(err, s.err)
+	if err != nil {
 		return err
 	}
 	var wanted []step
@@ -113,7 +117,8 @@ func cycles(c *fn.Context, args []value.Value, yield func([]value.Value) error) 
 	}
 	steps := follows(c.Graph, when(wanted == nil, []step{{direction: graph.Outgoing}}, wanted))
 	return eachEntity(value.KindNode)(c, args, func(row []value.Value) error {
-		start, tried := row[0].NodeID(), map[graph.NodeID]bool{}
+		start := row[0].NodeID()
+		tried := map[graph.NodeID]bool{}
 		return eachRelationship(c, start, steps, func(e *graph.Expansion) error {
 			if tried[e.Other()] {
 				return nil

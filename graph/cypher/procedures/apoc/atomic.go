@@ -22,9 +22,11 @@ func atomicProcedures() []*fn.Procedure {
 		}
 	}
 	const set, list = `SET container[property] = `, `WITH *, coalesce(apoc.convert.toList(oldValue), []) AS list `
-	number, position := fn.Param{Name: "number", Types: fn.Number}, fn.Param{Name: "position", Types: fn.Integer}
+	number := fn.Param{Name: "number", Types: fn.Number}
+	position := fn.Param{Name: "position", Types: fn.Integer}
 	update := atomic("apoc.atomic.update", "sets a property to an expression, in which the node or relationship is `n`", "", fn.Param{Name: "operation", Types: fn.Text})
-	update.Query, update.Call = "", atomicUpdate
+	update.Query = ""
+	update.Call = atomicUpdate
 	return []*fn.Procedure{
 		atomic("apoc.atomic.add", "adds a number to a property", mustCount+set+`coalesce(oldValue, 0) + `+amount, number),
 		atomic("apoc.atomic.subtract", "subtracts a number from a property", mustCount+set+`coalesce(oldValue, 0) - `+amount, number),

@@ -8,8 +8,10 @@ import (
 var empty = value.List(nil)
 
 func listFunctions() []*fn.Function {
-	coll, item := need("coll", fn.List), may("value", fn.Any)
-	none, position := fill("coll", fn.List, empty), must("index", fn.Integer)
+	coll := need("coll", fn.List)
+	item := may("value", fn.Any)
+	none := fill("coll", fn.List, empty)
+	position := must("index", fn.Integer)
 	return []*fn.Function{
 		define("apoc.coll.contains", "whether the list contains the value", fn.Boolean, contains, none, item),
 		define("apoc.coll.containsSorted", "whether the sorted list contains the value", fn.Boolean, contains, none, item),
@@ -193,7 +195,8 @@ func pairWithOffset(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func zip(c *fn.Context, args []value.Value) (value.Value, error) {
-	first, second := args[0].List(), args[1].List()
+	first := args[0].List()
+	second := args[1].List()
 	if len(second) == 0 {
 		return empty, nil
 	}
@@ -201,7 +204,8 @@ func zip(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func partition(c *fn.Context, args []value.Value) (value.Value, error) {
-	list, size := args[0].List(), args[1].Int()
+	list := args[0].List()
+	size := args[1].Int()
 	if size <= 0 {
 		return value.Null, invalid("apoc.coll.partition() needs a positive batchSize, found %d", size)
 	}
@@ -212,7 +216,9 @@ func partition(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func combinations(c *fn.Context, args []value.Value) (value.Value, error) {
-	list, least, most := args[0].List(), args[1].Int(), args[2].Int()
+	list := args[0].List()
+	least := args[1].Int()
+	most := args[2].Int()
 	if most < 0 {
 		most = least
 	}
@@ -249,7 +255,8 @@ func combine(out *items, list []value.Value, size int) error {
 		for ; first < size-1 && chosen[first]+1 == chosen[first+1]; first++ {
 			chosen[first] = first
 		}
-		if chosen[first]++; chosen[first] == len(list) {
+		chosen[first]++
+		if chosen[first] == len(list) {
 			return nil
 		}
 	}

@@ -20,7 +20,8 @@ const (
 
 // sortText sorts strings as a dictionary does: by letters first, then by accents, then by case.
 func sortText(c *fn.Context, args []value.Value) (value.Value, error) {
-	s, tag := settings{m: args[1].Map()}, language.English
+	s := settings{m: args[1].Map()}
+	tag := language.English
 	if locale := strings.TrimSpace(s.text("locale")); locale != "" {
 		var err error
 		if tag, err = language.Parse(locale[:min(len(locale), maxShown)]); err != nil {
@@ -30,7 +31,8 @@ func sortText(c *fn.Context, args []value.Value) (value.Value, error) {
 	if s.err != nil {
 		return value.Null, s.err
 	}
-	list, collator := args[0].List(), collate.New(tag)
+	list := args[0].List()
+	collator := collate.New(tag)
 	var buffer collate.Buffer
 	keyed, err := c.ListOf(len(list), func(i int) (value.Value, error) {
 		key := value.Null
@@ -55,7 +57,8 @@ func sortText(c *fn.Context, args []value.Value) (value.Value, error) {
 
 // compareCollated orders pairs of a sort key and an item. What is no string has no key, and comes last.
 func compareCollated(a, b value.Value) int {
-	first, second := a.List()[0], b.List()[0]
+	first := a.List()[0]
+	second := b.List()[0]
 	order := value.Compare(first, second)
 	if !first.IsNull() && !second.IsNull() {
 		order = bytes.Compare(first.Bytes(), second.Bytes())

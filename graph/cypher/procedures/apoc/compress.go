@@ -87,7 +87,8 @@ const copyBytes = 64 << 10
 // compressionOf reads a configuration, and charges for the codec.
 func compressionOf(c *fn.Context, config value.Value) (codec, charset, error) {
 	s := settings{m: config.Map()}
-	format, name := cmp.Or(s.word("compression"), "GZIP"), cmp.Or(s.word("charset"), "UTF-8")
+	format := cmp.Or(s.word("compression"), "GZIP")
+	name := cmp.Or(s.word("charset"), "UTF-8")
 	how, known := codecs[format]
 	if !known {
 		s.fail(invalid("the compression %q is unknown: use GZIP, DEFLATE, BLOCK_LZ4, FRAMED_SNAPPY, BZIP2 or NONE", format))

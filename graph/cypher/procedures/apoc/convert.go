@@ -11,8 +11,11 @@ import (
 )
 
 func convertFunctions() []*fn.Function {
-	v, path := may("value", fn.Any), or("path", fn.Text, value.String(""))
-	node, key, options := need("node", fn.Node), need("key", fn.Text), opt("pathOptions", fn.List)
+	v := may("value", fn.Any)
+	path := or("path", fn.Text, value.String(""))
+	node := need("node", fn.Node)
+	key := need("key", fn.Text)
+	options := opt("pathOptions", fn.List)
 	return []*fn.Function{
 		reads(define("apoc.convert.toJson", "the value as JSON. Nodes and relationships become maps with `id`, `type` and `properties`", fn.Text, toJSON, v)),
 		reads(define("apoc.convert.toSortedJsonMap", "a map or the properties of a node as JSON, sorted by key", fn.Text, toSortedJSON, need("value", holder), or("ignoreCase", fn.Boolean, value.Bool(true)))),

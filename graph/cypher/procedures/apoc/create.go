@@ -21,7 +21,8 @@ var (
 const givenLabels = `[given IN coalesce(labels, []) WHERE given IS NOT NULL]`
 
 func createProcedures() []*fn.Procedure {
-	node, rel := []string{"node"}, []string{"rel"}
+	node := []string{"node"}
+	rel := []string{"rel"}
 	return []*fn.Procedure{
 		{
 			Name: "apoc.nodes.get", Description: "the nodes in a list of nodes, ids and element ids, or the only one",

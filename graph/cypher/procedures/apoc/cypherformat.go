@@ -84,7 +84,8 @@ func (p datePattern) formatInstant(v value.Value) (string, error) {
 			} else if err != nil {
 				open[len(open)-1].lacking = true
 			}
-			out, width = fmt.Appendf(out, "%*s", width, text), 0
+			out = fmt.Appendf(out, "%*s", width, text)
+			width = 0
 		}
 	}
 	for len(open) > 0 {
@@ -131,7 +132,8 @@ func (e dateElement) formatField(v value.Value) (string, error) {
 }
 
 func (e dateElement) calendarField(day time.Time) string {
-	weekday, year := int(day.Weekday()), day.Year()
+	weekday := int(day.Weekday())
+	year := day.Year()
 	saturday := day.AddDate(0, 0, 6-weekday) // a week belongs to the year of its last day
 	n := 0
 	switch e.letter {
@@ -147,7 +149,8 @@ func (e dateElement) calendarField(day time.Time) string {
 		const julianDayOf1970 = 40587
 		n = int(day.Unix()/86400) + julianDayOf1970
 	case 'Q', 'q':
-		switch n = (int(day.Month()) + 2) / 3; e.count {
+		n = (int(day.Month()) + 2) / 3
+		switch e.count {
 		case 3:
 			return "Q" + strconv.Itoa(n)
 		case 4:
@@ -164,7 +167,8 @@ func (e dateElement) calendarField(day time.Time) string {
 	case 'F':
 		n = day.Day()
 	default:
-		if n = weekday + 1; e.count > 2 {
+		n = weekday + 1
+		if e.count > 2 {
 			return e.shortened(day.Weekday().String())
 		}
 	}

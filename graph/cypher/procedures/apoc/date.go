@@ -12,8 +12,10 @@ import (
 const defaultFormat = "yyyy-MM-dd HH:mm:ss"
 
 func dateFunctions() []*fn.Function {
-	time, unit := need("time", fn.Integer), or("unit", fn.Text, value.String("ms"))
-	format, zone := or("format", fn.Text, value.String(defaultFormat)), or("timezone", fn.Text, value.String(""))
+	time := need("time", fn.Integer)
+	unit := or("unit", fn.Text, value.String("ms"))
+	format := or("format", fn.Text, value.String(defaultFormat))
+	zone := or("timezone", fn.Text, value.String(""))
 	given := func(name string) param { return fill(name, fn.Text, unit.otherwise) }
 	dated := need("temporal", fn.Temporal|fn.Duration)
 	return []*fn.Function{

@@ -135,7 +135,8 @@ func (r *dateReader) numberOf(e dateElement, exact bool) bool {
 	if negative {
 		n = -n
 	}
-	field, whole := textField{component: numericComponents[e.letter], n: n, element: e}, true
+	field := textField{component: numericComponents[e.letter], n: n, element: e}
+	whole := true
 	switch field.component {
 	case "year", "weekYear":
 		field.short = e.count == 2 && len(digits) == 2 && !negative
@@ -177,7 +178,8 @@ func (r *dateReader) zoneText(e dateElement) bool {
 		end = len(r.left)
 	}
 	zone := r.left[:end]
-	r.left, r.zoneWord = r.left[end:], zone
+	r.left = r.left[end:]
+	r.zoneWord = zone
 	known, isAbbreviation := zoneAbbreviations[zone]
 	switch name := zoneNamed(zone); {
 	case isAbbreviation && e.letter != letterZoneName && e.letter != 'V':

@@ -57,7 +57,8 @@ func parsePattern(text string, simple bool) (datePattern, error) {
 		text = named
 	}
 	if named, ok := isoPatterns[formatName(text)]; ok {
-		text, letters = named, patternLetters+ownLetters
+		text = named
+		letters = patternLetters + ownLetters
 	}
 	return compilePattern(text, letters, simple)
 }
@@ -260,7 +261,8 @@ func (e dateElement) shortened(name string) string {
 func (e dateElement) fraction(nanos int64) string {
 	digits := fmt.Sprintf("%09d", nanos)
 	if e.letter == letterFraction {
-		if digits = strings.TrimRight(digits, "0"); digits == "" {
+		digits = strings.TrimRight(digits, "0")
+		if digits == "" {
 			return ""
 		}
 		return "." + digits
@@ -302,7 +304,8 @@ func (e dateElement) offset(seconds int64) string {
 	if seconds < 0 {
 		sign, seconds = '-', -seconds
 	}
-	hours, minutes := seconds/3600, seconds/60%60
+	hours := seconds / 3600
+	minutes := seconds / 60 % 60
 	switch {
 	case e.letter == 'O' && seconds == 0:
 		return "GMT"

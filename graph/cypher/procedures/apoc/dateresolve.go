@@ -64,7 +64,8 @@ func (r *dateReader) candidate(now *value.Instant) (value.Value, error) {
 	if err := r.checkPattern(now); err != nil {
 		return value.Null, err
 	}
-	parts, short := map[string]int64{"year": 1970, "month": 1, "day": 1}, false
+	parts := map[string]int64{"year": 1970, "month": 1, "day": 1}
+	short := false
 	yearFrom := when(r.byWeek() && r.has("weekYear"), "weekYear", "year")
 	for _, f := range r.fields {
 		switch {
@@ -100,7 +101,9 @@ func (r *dateReader) chooseDay(parts map[string]int64) {
 	case r.byWeek():
 		first := time.Date(small("year"), time.January, 1, 0, 0, 0, 0, time.UTC)
 		t := first.AddDate(0, 0, 7*(small("week")-1)+small("dayOfWeek")%7-int(first.Weekday()))
-		parts["year"], parts["month"], parts["day"] = int64(t.Year()), int64(t.Month()), int64(t.Day())
+		parts["year"] = int64(t.Year())
+		parts["month"] = int64(t.Month())
+		parts["day"] = int64(t.Day())
 		delete(parts, "ordinalDay")
 	case r.has("ordinalDay"):
 		delete(parts, "month")
@@ -114,7 +117,8 @@ func (r *dateReader) chooseDay(parts map[string]int64) {
 // checkFields returns an error unless a date and time has every field of the text.
 func (r *dateReader) checkFields(v value.Value) error {
 	week, weekYear, _ := weekOf(v)
-	byWeek, halves := r.byWeek(), r.has("afternoon")
+	byWeek := r.byWeek()
+	halves := r.has("afternoon")
 	yearIsOfWeek := byWeek && !r.has("weekYear")
 	weekdayIsOpen := !byWeek && !r.has("year") && (r.has("day") || r.has("ordinalDay"))
 	for _, f := range r.fields {

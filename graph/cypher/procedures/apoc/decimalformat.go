@@ -43,7 +43,8 @@ func parseDecimalPattern(text string) (decimalPattern, error) {
 		p.leastWhole = 1
 	}
 	if before, digits, after, _ := splitDecimalPattern(negative); digits != "" && (before != prefix || after != suffix) {
-		p.minusPrefix, p.minusSuffix = before, after
+		p.minusPrefix = before
+		p.minusSuffix = after
 	}
 	return p, nil
 }
@@ -56,11 +57,13 @@ func splitDecimalPattern(text string) (prefix, digits, suffix string, factor flo
 		r := runes[0]
 		runes = runes[1:]
 		if at < 2 && strings.ContainsRune("#0,.", r) || at == 1 && r == 'E' && len(runes) > 0 && runes[0] == '0' {
-			at, parts[1] = 1, append(parts[1], r)
+			at = 1
+			parts[1] = append(parts[1], r)
 			continue
 		}
 		literal := string(r)
-		switch at += at % 2; r {
+		at += at % 2
+		switch r {
 		case '\'':
 			literal, runes = quotedLiteral(runes)
 		case '%':
@@ -76,10 +79,12 @@ func splitDecimalPattern(text string) (prefix, digits, suffix string, factor flo
 func (p decimalPattern) format(v value.Value, language string) (string, error) {
 	x, _ := v.Number()
 	if math.Signbit(x) {
-		p.prefix, p.suffix = p.minusPrefix, p.minusSuffix
+		p.prefix = p.minusPrefix
+		p.suffix = p.minusSuffix
 	}
 	var number, exponent string
-	switch x = math.Abs(x * p.factor); {
+	x = math.Abs(x * p.factor)
+	switch {
 	case math.IsNaN(x):
 		return "NaN", nil
 	case math.IsInf(x, 0):
@@ -127,7 +132,8 @@ func (p decimalPattern) hasItsGroups(number string) bool {
 	if len(groups) == 1 {
 		return true
 	}
-	first, last := groups[0], groups[len(groups)-1]
+	first := groups[0]
+	last := groups[len(groups)-1]
 	if p.group == 0 || first == "" || len(first) > p.group || first[0] == '0' && p.leastWhole <= p.group || len(last) != p.group {
 		return false
 	}

@@ -14,7 +14,8 @@ func refuseDeletedEntities(p *fn.Procedure) {
 	if !strings.HasPrefix(p.Name, "apoc.refactor.") {
 		return
 	}
-	earlier, merges := p.Check, p.Name == "apoc.refactor.mergeNodes"
+	earlier := p.Check
+	merges := p.Name == "apoc.refactor.mergeNodes"
 	p.Check = func(c *fn.Context, args []value.Value) error {
 		isLost := func(v value.Value) bool {
 			if v.Kind() == value.KindNode {

@@ -30,9 +30,11 @@ func parseSteps(pattern string) []step {
 }
 
 func parseStep(text string) step {
-	s, arrows := step{direction: graph.Both}, text
+	s := step{direction: graph.Both}
+	arrows := text
 	if first, last := strings.IndexByte(text, '`'), strings.LastIndexByte(text, '`'); first < last {
-		s.typ, arrows = text[first+1:last], text[:first]+text[last:]
+		s.typ = text[first+1 : last]
+		arrows = text[:first] + text[last:]
 	} else {
 		s.typ = strings.Trim(text, "<>: \t\n")
 	}
@@ -58,7 +60,8 @@ type follow struct {
 // follows groups steps by direction, so that a relationship that meets several of them is found once (unless it leads from
 // a node to itself). Types that do not exist are left out.
 func follows(g *graph.Graph, steps []step) []follow {
-	types, all := map[graph.Direction][]graph.Type{}, map[graph.Direction]bool{}
+	types := map[graph.Direction][]graph.Type{}
+	all := map[graph.Direction]bool{}
 	for _, s := range steps {
 		if s.typ == "" {
 			all[s.direction] = true
@@ -90,7 +93,8 @@ func follows(g *graph.Graph, steps []step) []follow {
 }
 
 func nodeFunctions() []*fn.Function {
-	node, types := need("node", fn.Node), or("types", fn.Text, value.String(""))
+	node := need("node", fn.Node)
+	types := or("types", fn.Text, value.String(""))
 	ids := need("nodes", fn.Any)
 	return []*fn.Function{
 		reads(define("apoc.node.degree", "how many relationships the node has. `types` is a pattern such as `'KNOWS|OWNS>|<LIKES'`", fn.Integer, degree, node, types)),

@@ -12,7 +12,8 @@ import (
 )
 
 func distanceFunctions() []*fn.Function {
-	a, b := need("text1", fn.Text), need("text2", fn.Text)
+	a := need("text1", fn.Text)
+	b := need("text2", fn.Text)
 	return []*fn.Function{
 		define("apoc.text.distance", "how many characters must be inserted, deleted or replaced to get from one text to the other", fn.Integer, levenshtein, a, b),
 		define("apoc.text.levenshteinDistance", "the same as `apoc.text.distance()`", fn.Integer, levenshtein, a, b),
@@ -45,7 +46,8 @@ func distance(c *fn.Context, args []value.Value) (steps, longer int, err error) 
 		return 0, 0, err
 	}
 	cells := make([]int32, 2*(len(b)+1))
-	row, above := cells[:len(b)+1], cells[len(b)+1:]
+	row := cells[:len(b)+1]
+	above := cells[len(b)+1:]
 	for j := range row {
 		row[j] = int32(j)
 	}
@@ -147,7 +149,8 @@ func common(c *fn.Context, a, b []rune) (matches, moved int, err error) {
 				return 0, 0, err
 			}
 			if !taken[j] && b[j] == r {
-				taken[j], shared = true, append(shared, r)
+				taken[j] = true
+				shared = append(shared, r)
 				break
 			}
 		}
@@ -181,10 +184,12 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 		if err := c.Charge((runeBytes + 8) * (len(text) + 1)); err != nil {
 			return value.Null, err
 		}
-		pairs[i], words[i] = make([]uint64, 0, len(text)), make([]rune, 0, len(text)+1)
+		pairs[i] = make([]uint64, 0, len(text))
+		words[i] = make([]rune, 0, len(text)+1)
 		err := eachRun(c, text, func(r rune) bool { return r != ' ' && (r < '\t' || r > '\r') }, func(word string) error {
 			for at, r := range word {
-				if r = cases.ToUpper(r); at > 0 {
+				r = cases.ToUpper(r)
+				if at > 0 {
 					pairs[i] = append(pairs[i], uint64(words[i][len(words[i])-1])<<32|uint64(r))
 				}
 				words[i] = append(words[i], r)
@@ -208,7 +213,9 @@ func sorensenDice(c *fn.Context, args []value.Value) (value.Value, error) {
 	for a, b := pairs[0], pairs[1]; len(a) > 0 && len(b) > 0; {
 		switch cmp.Compare(a[0], b[0]) {
 		case 0:
-			shared, a, b = shared+1, a[1:], b[1:]
+			shared++
+			a = a[1:]
+			b = b[1:]
 		case -1:
 			a = a[1:]
 		default:
@@ -226,7 +233,8 @@ func eachRun(c *fn.Context, text string, belongs func(rune) bool, visit func(wor
 	start, step := 0, 0
 	for i, r := range text {
 		err := c.Poll(step)
-		if step++; err == nil && !belongs(r) {
+		step++
+		if err == nil && !belongs(r) {
 			if start < i {
 				err = visit(text[start:i])
 			}
@@ -261,7 +269,9 @@ func phonetic(c *fn.Context, args []value.Value) (value.Value, error) {
 
 // soundexOf returns the code of an ASCII word, or "" if it has no letter.
 func soundexOf(word string) string {
-	code, length, last := [4]byte{'0', '0', '0', '0'}, 0, byte('0')
+	code := [4]byte{'0', '0', '0', '0'}
+	length := 0
+	last := byte('0')
 	for i := 0; i < len(word) && length < len(code); i++ {
 		letter := word[i] &^ ('a' - 'A')
 		if letter < 'A' || letter > 'Z' || length > 0 && (letter == 'H' || letter == 'W') {

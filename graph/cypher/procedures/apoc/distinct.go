@@ -20,7 +20,8 @@ func distinctProcedures() []*fn.Procedure {
 }
 
 func distinctCount(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-	label, key := textOrEmpty(args[0]), textOrEmpty(args[1])
+	label := textOrEmpty(args[0])
+	key := textOrEmpty(args[1])
 	pairs := [][2]string{{label, key}}
 	if label == "" || key == "" {
 		if err := c.CheckSchemaAccess(); err != nil {

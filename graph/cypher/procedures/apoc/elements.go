@@ -31,7 +31,9 @@ func elementProcedures() []*fn.Procedure {
 }
 
 func elements(_ *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-	list, limit, offset := when(args[0].IsNull(), empty, args[0]).List(), when(args[1].IsNull(), value.Int(-1), args[1]).Int(), when(args[2].IsNull(), value.Int(0), args[2]).Int()
+	list := when(args[0].IsNull(), empty, args[0]).List()
+	limit := when(args[1].IsNull(), value.Int(-1), args[1]).Int()
+	offset := when(args[2].IsNull(), value.Int(0), args[2]).Int()
 	if offset < 0 {
 		return invalid("offset cannot be negative")
 	}

@@ -34,7 +34,8 @@ func same(name, description, as string, params ...param) *fn.Function {
 		panic("graph/cypher/procedures/apoc: " + as + "() does not exist")
 	}
 	twin := define(name, description, f.Result, f.Eval, params...)
-	twin.Reads, twin.Volatile = f.Reads, f.Volatile
+	twin.Reads = f.Reads
+	twin.Volatile = f.Volatile
 	return twin
 }
 

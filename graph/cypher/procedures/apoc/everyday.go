@@ -80,7 +80,10 @@ func diffNodes(c *fn.Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	leftOnly, rightOnly, inCommon, different := entries{context: c}, entries{context: c}, entries{context: c}, entries{context: c}
+	leftOnly := entries{context: c}
+	rightOnly := entries{context: c}
+	inCommon := entries{context: c}
+	different := entries{context: c}
 	for i := range left.Len() {
 		key, v := left.At(i)
 		other, both := right.Lookup(key)

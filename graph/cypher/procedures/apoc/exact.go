@@ -13,8 +13,11 @@ import (
 
 // exactFunctions compute with decimal numbers in strings, as Java's BigDecimal does.
 func exactFunctions() []*fn.Function {
-	a, b, text := need("stringA", fn.Text), need("stringB", fn.Text), need("string", fn.Text)
-	precision, mode := or("precision", fn.Integer, value.Int(0)), or("roundingMode", fn.Text, value.String("HALF_UP"))
+	a := need("stringA", fn.Text)
+	b := need("stringB", fn.Text)
+	text := need("string", fn.Text)
+	precision := or("precision", fn.Integer, value.Int(0))
+	mode := or("roundingMode", fn.Text, value.String("HALF_UP"))
 	return []*fn.Function{
 		define("apoc.number.exact.add", "the exact sum of two decimal numbers of up to 1000 digits", fn.Text, exactly(2, exactSum(1)), a, b),
 		define("apoc.number.exact.sub", "the exact difference of two decimal numbers", fn.Text, exactly(2, exactSum(-1)), a, b),
@@ -129,7 +132,8 @@ func (n exactNumber) text() string {
 	if n.scale <= 0 {
 		return n.at(0).String()
 	}
-	digits, sign := new(big.Int).Abs(n.digits).String(), ""
+	digits := new(big.Int).Abs(n.digits).String()
+	sign := ""
 	if n.digits.Sign() < 0 {
 		sign = "-"
 	}
@@ -154,7 +158,8 @@ func exactQuotient(n []exactNumber, r rounding) (value.Value, error) {
 		return value.Null, invalid("division by zero")
 	}
 	// A quotient that ends has at most one more digit for each bit of the divisor.
-	more, preferred := r.precision+n[1].digits.BitLen()+1, n[0].scale-n[1].scale
+	more := r.precision + n[1].digits.BitLen() + 1
+	preferred := n[0].scale - n[1].scale
 	digits, rest := new(big.Int).QuoRem(n[0].at(n[0].scale+more), n[1].digits, new(big.Int))
 	if rest.Sign() == 0 {
 		text := digits.String()

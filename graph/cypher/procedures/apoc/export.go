@@ -61,7 +61,8 @@ func (f *exportFormat) procedure(source exportSource) *fn.Procedure {
 		Columns: progressColumns, Optional: 1, Volatile: true,
 	}
 	if f.rows == nil {
-		p.Columns, p.Optional = cypherColumns, 2
+		p.Columns = cypherColumns
+		p.Optional = 2
 	}
 	p.Call = func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 		e := &export{format: f, columns: p.Columns, context: c, yield: yield, scratch: newAccount(c), batch: newAccount(c), began: milliseconds(c)}
@@ -119,7 +120,8 @@ func (e *export) configure(file, config value.Value) error {
 			return unsupported("the option "+name, "leave it out")
 		}
 	}
-	switch e.batchSize = s.number("batchSize", defaultExportBatch); e.batchSize {
+	e.batchSize = s.number("batchSize", defaultExportBatch)
+	switch e.batchSize {
 	case 0:
 		return invalid("batchSize cannot be 0")
 	case -1:
@@ -160,7 +162,8 @@ func (e *export) begin(column string) {
 	if e.texts[column] == nil {
 		e.texts[column] = e.batch.NewTextBuilder()
 	}
-	e.text, e.column = e.texts[column], column
+	e.text = e.texts[column]
+	e.column = column
 }
 
 // add appends to the text. An error is reported by the next call of wrote or emit.
@@ -202,7 +205,8 @@ func (e *export) emit(done bool) (err error) {
 	).Map()
 	row := make([]value.Value, len(e.columns))
 	for i, column := range e.columns {
-		if row[i], _ = fields.Lookup(column); e.texts[column] == nil {
+		row[i], _ = fields.Lookup(column)
+		if e.texts[column] == nil {
 			continue
 		}
 		if row[i], err = e.texts[column].Value(); err == nil && !e.compression.IsNull() {

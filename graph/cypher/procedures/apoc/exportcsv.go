@@ -25,7 +25,8 @@ func newCSVExport(e *export) (*csvExport, error) {
 	w := &csvExport{export: e, delimiter: cmp.Or(s.text("delim"), ","), differentiateNulls: s.flag("differentiateNulls", false), quotes: "always"}
 	if given, _ := s.m.Lookup("quotes"); given.Kind() != value.KindBool {
 		own := settings{m: s.m}
-		if w.quotes = own.choice("quotes", "always", "ifNeeded", "none"); own.err != nil {
+		w.quotes = own.choice("quotes", "always", "ifNeeded", "none")
+		if own.err != nil {
 			s.fail(rejected("The string value of the field quote is not valid"))
 		}
 	} else if !given.Bool() {
@@ -60,7 +61,8 @@ func (w *csvExport) fields(list ...string) {
 		w.add(`"`)
 		for found := true; found && w.text.Err() == nil; {
 			var part string
-			if part, text, found = strings.Cut(text, `"`); found {
+			part, text, found = strings.Cut(text, `"`)
+			if found {
 				w.add(part, `""`)
 			} else {
 				w.add(part)

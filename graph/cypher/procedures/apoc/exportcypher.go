@@ -68,7 +68,8 @@ func newCypherExport(e *export) (*cypherExport, error) {
 	optimizations := settings{m: mapOrEmpty(s.get("useOptimizations", fn.Map))}
 	if kind := optimizations.choice("type", "UNWIND_BATCH", "UNWIND_BATCH_PARAMS", "NONE"); kind != "NONE" {
 		w.asParameter = kind == "UNWIND_BATCH_PARAMS" && w.shell == shells["cypher-shell"]
-		if w.unwindSize = int(optimizations.number("unwindBatchSize", 20)); w.unwindSize < 1 {
+		w.unwindSize = int(optimizations.number("unwindBatchSize", 20))
+		if w.unwindSize < 1 {
 			s.fail(invalid("unwindBatchSize must be at least 1"))
 		}
 	}
@@ -135,7 +136,8 @@ func (n *exportedNode) inRow() *value.Map {
 
 // pattern returns a pattern that takes the identifying properties from a map.
 func (n *exportedNode) pattern(variable, from string) string {
-	text, fields := "("+variable+":"+ast.QuoteName(n.label)+"{", n.inRow()
+	text := "(" + variable + ":" + ast.QuoteName(n.label) + "{"
+	fields := n.inRow()
 	for i := range n.id.Len() {
 		key, _ := n.id.At(i)
 		field, _ := fields.At(i)
@@ -163,7 +165,8 @@ func writeCypher(e *export, s *selection) error {
 		e.texts = nil
 	}
 	used, unidentified, err := w.survey(s)
-	if err = cmp.Or(err, e.config.err); err != nil {
+	err = cmp.Or(err, e.config.err)
+	if err != nil {
 		return err
 	}
 	// As in APOC, nodes in an UNWIND come after the schema, and single ones before it.
@@ -174,7 +177,8 @@ func writeCypher(e *export, s *selection) error {
 	if w.unwindSize > 0 {
 		err = w.writeNodes(s)
 	}
-	if w.section("relationshipStatements"); err == nil {
+	w.section("relationshipStatements")
+	if err == nil {
 		err = w.inBatches(s.relationships)
 	}
 	if err == nil {
@@ -191,7 +195,8 @@ func (w *cypherExport) section(column string) {
 }
 
 func (w *cypherExport) writeNodes(s *selection) error {
-	if w.section("nodeStatements"); w.style.nodeVerb == "" {
+	w.section("nodeStatements")
+	if w.style.nodeVerb == "" {
 		return nil
 	}
 	return w.inBatches(s.nodes)
@@ -200,7 +205,9 @@ func (w *cypherExport) writeNodes(s *selection) error {
 // cleanUp removes what identified nodes and relationships while the script ran.
 func (w *cypherExport) cleanUp(nodes int64, relationships int) {
 	w.section("cleanupStatements")
-	label, key, limit := ast.QuoteName(importLabel), ast.QuoteName(importKey), strconv.FormatInt(w.batchSize, 10)
+	label := ast.QuoteName(importLabel)
+	key := ast.QuoteName(importKey)
+	limit := strconv.FormatInt(w.batchSize, 10)
 	for left := nodes; w.style.whole && left > 0 && w.text.Err() == nil; left -= w.batchSize {
 		w.add(w.shell.begin, "MATCH (n:", label, ")  WITH n LIMIT ", limit, " REMOVE n:", label, " REMOVE n.", key, ";\n", w.shell.commit)
 	}
@@ -246,18 +253,21 @@ func (w *cypherExport) survey(s *selection) (used [2]map[string]bool, unidentifi
 func (w *cypherExport) inBatches(entities entitySequence) error {
 	held := newAccount(w.context)
 	var order []string
-	groups, seen := map[string][]value.Value{}, 0
+	groups := map[string][]value.Value{}
+	seen := 0
 	return entities.each(func(v value.Value) error {
 		clauses, err := w.clauses(v)
 		bytes := grownBytes
 		if groups[clauses] == nil {
-			order, bytes = append(order, clauses), bytes+2*entryBytes+len(clauses)
+			order = append(order, clauses)
+			bytes = bytes + 2*entryBytes + len(clauses)
 		}
 		if err := cmp.Or(err, held.Charge(bytes), w.scratch.release()); err != nil {
 			return err
 		}
 		groups[clauses] = value.Append(groups[clauses], v)
-		if seen++; seen < entities.count && int64(seen)%w.batchSize != 0 {
+		seen++
+		if seen < entities.count && int64(seen)%w.batchSize != 0 {
 			return nil
 		}
 		w.add(w.shell.begin)
@@ -267,7 +277,8 @@ func (w *cypherExport) inBatches(entities entitySequence) error {
 			}
 		}
 		w.add(w.shell.commit)
-		order, groups = nil, map[string][]value.Value{}
+		order = nil
+		groups = map[string][]value.Value{}
 		return cmp.Or(held.release(), w.flush())
 	})
 }

@@ -31,7 +31,9 @@ var jsonFrames = map[string][3]string{
 
 func writeJSONGraph(e *export, s *selection) error {
 	j := newJSONExport(e)
-	frame, separator, first := jsonFrames[j.shape], ",", true
+	frame := jsonFrames[j.shape]
+	separator := ","
+	first := true
 	if j.shape == "JSON_LINES" {
 		separator = "\n"
 	}
@@ -42,7 +44,8 @@ func writeJSONGraph(e *export, s *selection) error {
 			if !first {
 				e.add(separator)
 			}
-			if first = false; j.shape == "JSON_ID_AS_KEYS" {
+			first = false
+			if j.shape == "JSON_ID_AS_KEYS" {
 				e.add(`"`, idText(entity), `":`)
 			}
 			j.value(entity)
@@ -61,9 +64,13 @@ func writeJSONRows(e *export, q *exportQuery) error {
 	if j.err != nil {
 		return j.err
 	}
-	begin, separator, end := "", "\n", ""
+	begin := ""
+	separator := "\n"
+	end := ""
 	if j.shape == "ARRAY_JSON" {
-		begin, separator, end = "[", ",", "]"
+		begin = "["
+		separator = ","
+		end = "]"
 	}
 	e.add(begin)
 	err := e.eachRow(q, &e.batch.tab, func(row []value.Value) error {
@@ -161,7 +168,8 @@ func (j *jsonExport) object(count int, at func(i int) (string, value.Value)) {
 
 func (j *jsonExport) entity(v value.Value) {
 	properties, err := j.count(v)
-	if j.err = cmp.Or(j.err, err); j.err != nil {
+	j.err = cmp.Or(j.err, err)
+	if j.err != nil {
 		return
 	}
 	if v.Kind() == value.KindNode {
@@ -186,7 +194,8 @@ func (j *jsonExport) entity(v value.Value) {
 func (j *jsonExport) node(v value.Value, properties *value.Map) {
 	j.add(`"id":"`, idText(v), `"`)
 	labels, err := j.labelsOf(v)
-	if j.err = cmp.Or(j.err, err); len(labels) > 0 {
+	j.err = cmp.Or(j.err, err)
+	if len(labels) > 0 {
 		j.add(`,"labels":`)
 		j.plain(texts(labels))
 	}

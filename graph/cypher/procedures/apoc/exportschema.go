@@ -71,7 +71,8 @@ func (w *cypherExport) index(x *graph.IndexDefinition) {
 	if w.indexNames || x.Kind == graph.FulltextIndex || x.Kind == graph.VectorIndex { // queries use the names of these
 		w.add(" ", ast.QuoteVariable(x.Name))
 	}
-	properties, of := w.target(x.Entity, "n", x.LabelsOrTypes, x.Properties), when(x.Entity == graph.NodeEntity, "n.", "rel.")
+	properties := w.target(x.Entity, "n", x.LabelsOrTypes, x.Properties)
+	of := when(x.Entity == graph.NodeEntity, "n.", "rel.")
 	switch {
 	case x.Kind == graph.FulltextIndex:
 		each := make([]string, len(x.Properties))

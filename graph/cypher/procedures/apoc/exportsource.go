@@ -89,7 +89,8 @@ func (s *entitySet) add(v value.Value) error {
 
 func (s *entitySet) addEntity(list *[]value.Value, v value.Value, id uint64) error {
 	key := [2]uint64{uint64(v.Kind()), id}
-	if s.met++; s.seen[key] {
+	s.met++
+	if s.seen[key] {
 		return s.context.Charge(0)
 	}
 	if !exists(s.context, v) {
@@ -160,7 +161,8 @@ func exportData(e *export, args []value.Value) error { return e.entities("data",
 
 func exportGraphMap(e *export, args []value.Value) error {
 	given := settings{m: mapOrEmpty(args[0])}
-	nodes, relationships := given.get("nodes", fn.List), given.get("relationships", fn.List)
+	nodes := given.get("nodes", fn.List)
+	relationships := given.get("relationships", fn.List)
 	if given.err != nil {
 		return given.err
 	}

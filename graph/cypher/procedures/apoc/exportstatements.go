@@ -38,12 +38,17 @@ func (w *cypherExport) clauses(v value.Value) (string, error) {
 
 func (w *cypherExport) group(clauses string, entities []value.Value) error {
 	for part := range slices.Chunk(entities, max(w.unwindSize, 1)) {
-		write, before, after := w.row, "UNWIND [", "] AS row\n"+clauses+";\n"
+		write := w.row
+		before := "UNWIND ["
+		after := "] AS row\n" + clauses + ";\n"
 		if w.asParameter {
-			before, after = ":param rows => [", "]\nUNWIND $rows AS row\n"+clauses+";\n"
+			before = ":param rows => ["
+			after = "]\nUNWIND $rows AS row\n" + clauses + ";\n"
 		}
 		if w.unwindSize == 0 {
-			write, before, after = w.statement, "", ";\n"
+			write = w.statement
+			before = ""
+			after = ";\n"
 		}
 		for _, v := range part {
 			w.add(before)
@@ -122,7 +127,8 @@ func (w *cypherExport) statement(v value.Value, properties *value.Map) error {
 func (w *cypherExport) nodeStatement(n *exportedNode) {
 	if w.style.nodeVerb == "CREATE" {
 		w.add("CREATE (", joinNames(append(n.labels, n.label), ":", ""), " {")
-		if writeEntries(w.text, n.rest, "", ":"); n.rest.Len() > 0 {
+		writeEntries(w.text, n.rest, "", ":")
+		if n.rest.Len() > 0 {
 			w.add(", ")
 		}
 		writeEntries(w.text, n.id, "", ":")

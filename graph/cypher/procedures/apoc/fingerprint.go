@@ -54,7 +54,8 @@ func newKeyRules(c *fn.Context, config value.Value, all, each string) (r keyRule
 		return r, err
 	}
 	s := settings{m: mapOrEmpty(config)}
-	allowed, disallowed := s.get(each+"AllowMap", fn.Map), s.get(each+"DisallowMap", fn.Map)
+	allowed := s.get(each+"AllowMap", fn.Map)
+	disallowed := s.get(each+"DisallowMap", fn.Map)
 	r.byName = map[string]nameFilter{}
 	for i, lists := range []value.Value{allowed, disallowed} {
 		for at := range mapOrEmpty(lists).Len() {
@@ -98,7 +99,8 @@ type fingerprinter struct {
 
 func newFingerprinter(c *fn.Context, config value.Value) (f *fingerprinter, err error) {
 	s := settings{m: mapOrEmpty(config)}
-	algorithm, strategy := cmp.Or(s.word("digestAlgorithm"), "MD5"), cmp.Or(s.word("strategy"), "LAZY")
+	algorithm := cmp.Or(s.word("digestAlgorithm"), "MD5")
+	strategy := cmp.Or(s.word("strategy"), "LAZY")
 	f = &fingerprinter{context: c, algorithm: digests[algorithm], eager: strategy == "EAGER"}
 	switch {
 	case s.err != nil:
@@ -211,9 +213,11 @@ func (f *fingerprinter) addMap(h hash.Hash, m *value.Map, filters []nameFilter) 
 	selective := slices.ContainsFunc(filters, func(one nameFilter) bool { return len(one.include.entries) > 0 })
 	for i := range m.Len() {
 		key, v := m.At(i)
-		included, excluded := !selective, f.maps.leavesOut(key)
+		included := !selective
+		excluded := f.maps.leavesOut(key)
 		for _, one := range filters {
-			included, excluded = included || one.include.count(value.String(key)) > 0, excluded || one.exclude.count(value.String(key)) > 0
+			included = included || one.include.count(value.String(key)) > 0
+			excluded = excluded || one.exclude.count(value.String(key)) > 0
 		}
 		if err := f.context.Charge(0); err != nil {
 			return err
@@ -239,7 +243,9 @@ func (f *fingerprinter) addEntity(h hash.Hash, v value.Value) error {
 		names = slices.Sorted(slices.Values(g.LabelStrings(v.NodeID())))
 	} else {
 		r, _ := g.Relationship(v.RelationshipID())
-		rules, names, ends = f.relationships, []string{g.TypeName(r.Type)}, []graph.NodeID{r.Start, r.End}
+		rules = f.relationships
+		names = []string{g.TypeName(r.Type)}
+		ends = []graph.NodeID{r.Start, r.End}
 	}
 	if err := f.context.Charge(grownBytes * (1 + len(names))); err != nil {
 		return err

@@ -20,7 +20,8 @@ func fingerprintGraph(c *fn.Context, args []value.Value) (value.Value, error) {
 	if err != nil {
 		return value.Null, err
 	}
-	nodes, sums := items{context: c}, map[graph.NodeID]string{}
+	nodes := items{context: c}
+	sums := map[graph.NodeID]string{}
 	err = wholeGraph(c).nodes.each(func(node value.Value) error {
 		if err := cmp.Or(c.Charge(entryBytes), nodes.add(node)); err != nil {
 			return err

@@ -13,7 +13,9 @@ func graphProcedures() []*fn.Procedure {
 		return &fn.Procedure{
 			Name: name, Description: description, Params: append(params, fn.Param{Name: "name", Types: fn.Text}, propMap), Columns: []string{"graph"},
 			Call: func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-				s, properties, given := &entitySet{context: c}, &entries{context: c}, args[len(params)+1]
+				s := &entitySet{context: c}
+				properties := &entries{context: c}
+				given := args[len(params)+1]
 				if err := cmp.Or(properties.setAll(mapOrEmpty(given)), collect(s, args[:len(params)], properties)); err != nil {
 					return err
 				}

@@ -74,7 +74,9 @@ func urlParts(c *fn.Context, args []value.Value) (value.Value, error) {
 	if queryErr != nil {
 		return value.Null, nil
 	}
-	file, port, hasQuery := u.Path, value.Null, u.ForceQuery || query != ""
+	file := u.Path
+	port := value.Null
+	hasQuery := u.ForceQuery || query != ""
 	if hasQuery {
 		file += "?" + query
 	}

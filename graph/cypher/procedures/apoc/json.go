@@ -52,7 +52,8 @@ func (w *jsonWriter) value(v value.Value) error {
 }
 
 func (w *jsonWriter) point(p value.Point) error {
-	names, coordinates := [...]string{"x", "y", "z"}, [...]value.Value{value.Float(p.X), value.Float(p.Y), value.Null}
+	names := [...]string{"x", "y", "z"}
+	coordinates := [...]value.Value{value.Float(p.X), value.Float(p.Y), value.Null}
 	if p.ThreeDimensional() {
 		coordinates[2] = value.Float(p.Z)
 	}

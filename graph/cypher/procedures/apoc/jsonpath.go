@@ -37,7 +37,8 @@ func followJSON(c *fn.Context, v value.Value, path string, options value.Value) 
 		return value.Null, err
 	}
 	s := jsonSearch{context: c, found: items{context: c}, leafToNull: options.IsNull()}
-	quiet, several := options.IsNull(), false
+	quiet := options.IsNull()
+	several := false
 	for _, option := range when(options.IsNull(), empty, options).List() {
 		switch name, _ := only(fn.Text)(c, []value.Value{option}); textOrEmpty(name) {
 		case "DEFAULT_PATH_LEAF_TO_NULL":
@@ -83,11 +84,13 @@ func parseJSONPath(path string) (steps []jsonStep, err error) {
 			quote := rest[1:2]
 			s.key, rest, ok = strings.Cut(rest[2:], quote+"]")
 			if keys := keySeparator.Split(s.key, maxSelected+1); len(keys) > 1 {
-				s.keys, ok = keys, ok && len(keys) <= maxSelected
+				s.keys = keys
+				ok = ok && len(keys) <= maxSelected
 			}
 		case strings.HasPrefix(rest, "["):
 			s.key, rest, ok = strings.Cut(rest[1:], "]")
-			if s.all = s.key == "*"; !s.all {
+			s.all = s.key == "*"
+			if !s.all {
 				ok = ok && s.readIndexes()
 			}
 		default:
@@ -99,7 +102,8 @@ func parseJSONPath(path string) (steps []jsonStep, err error) {
 		if !ok {
 			return nil, bad
 		}
-		if steps = append(steps, s); len(steps) > value.MaxDepth {
+		steps = append(steps, s)
+		if len(steps) > value.MaxDepth {
 			return nil, invalid("a path can have at most %d steps", value.MaxDepth)
 		}
 	}
@@ -151,7 +155,8 @@ func (s *jsonSearch) enterItems(list []value.Value, steps []jsonStep, at string)
 
 // enterKeys goes on at the entries that a step selects. As the last step, several keys give one map.
 func (s *jsonSearch) enterKeys(m *value.Map, steps []jsonStep, at string) (err error) {
-	selected, joins := entries{context: s.context}, steps[0].keys != nil && len(steps) == 1 && !s.asPaths
+	selected := entries{context: s.context}
+	joins := steps[0].keys != nil && len(steps) == 1 && !s.asPaths
 	for _, key := range when(steps[0].keys == nil, []string{steps[0].key}, steps[0].keys) {
 		switch child, ok := m.Lookup(key); {
 		case err != nil || !ok && !(s.leafToNull && len(steps) == 1):

@@ -126,9 +126,12 @@ func joinWords(delimiter string, changeFirst, changeRest func(word string) strin
 
 // snakeCase keeps the words of a text such as FOO_BAR whole. In any other text each capital begins a word.
 func snakeCase(c *fn.Context, args []value.Value) (value.Value, error) {
-	text, mixed, step := args[0].Str(), false, 0
+	text := args[0].Str()
+	mixed := false
+	step := 0
 	for _, r := range text {
-		if mixed = !unicode.IsUpper(r) && r != '_' && (r < '0' || r > '9'); mixed {
+		mixed = !unicode.IsUpper(r) && r != '_' && (r < '0' || r > '9')
+		if mixed {
 			break
 		}
 		if err := c.Poll(step); err != nil {
@@ -195,7 +198,8 @@ func cleanText(c *fn.Context, args []value.Value) (value.Value, error) {
 		for !decomposed.Done() {
 			for parts := decomposed.Next(); len(parts) > 0; {
 				part, size := utf8.DecodeRune(parts)
-				if parts = parts[size:]; unicode.IsLetter(part) || unicode.IsNumber(part) {
+				parts = parts[size:]
+				if unicode.IsLetter(part) || unicode.IsNumber(part) {
 					b.AddRune(unicode.ToLower(part))
 				}
 			}

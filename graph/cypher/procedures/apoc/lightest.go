@@ -58,7 +58,8 @@ func lightestPaths(c *fn.Context, args []value.Value, name, otherwise value.Valu
 	for err == nil && len(l.detours.Items) > 0 {
 		best := l.detours.Pop()
 		err = yield([]value.Value{best.path(), value.Float(best.weight)})
-		if wanted--; wanted == 0 {
+		wanted--
+		if wanted == 0 {
 			break
 		}
 		if err == nil {

@@ -9,7 +9,8 @@ import (
 type entityLocker interface{ Lock(entity value.Value) }
 
 func lockProcedures() []*fn.Procedure {
-	nodes, rels := fn.Param{Name: "nodes", Types: fn.List}, fn.Param{Name: "rels", Types: fn.List}
+	nodes := fn.Param{Name: "nodes", Types: fn.List}
+	rels := fn.Param{Name: "rels", Types: fn.List}
 	const description = " the locks that a write to them would take"
 	return []*fn.Procedure{
 		{Name: "apoc.lock.nodes", Description: "takes for nodes" + description, Params: []fn.Param{nodes}, Writes: true, Call: locking(value.KindNode)},

@@ -8,10 +8,14 @@ import (
 )
 
 func mapFunctions() []*fn.Function {
-	m, none := need("map", fn.Map), fill("map", fn.Map, noEntries)
-	keys, values, key := need("keys", fn.List), fill("values", fn.List, empty), must("key", fn.Text)
+	m := need("map", fn.Map)
+	none := fill("map", fn.Map, noEntries)
+	keys := need("keys", fn.List)
+	values := fill("values", fn.List, empty)
+	key := must("key", fn.Text)
 	delimiter := or("delimiter", fn.Text, value.String("."))
-	fail, config := or("fail", fn.Boolean, value.Bool(true)), or("config", fn.Map, noEntries)
+	fail := or("fail", fn.Boolean, value.Bool(true))
+	config := or("config", fn.Map, noEntries)
 	holders := need("values", fn.List)
 	return []*fn.Function{
 		define("apoc.map.fromPairs", "a map from `[[key, value], …]`", fn.Map, fromPairs, need("pairs", fn.List)),
@@ -76,7 +80,8 @@ func fromPairs(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func fromLists(c *fn.Context, args []value.Value) (value.Value, error) {
-	keys, values := args[0].List(), args[1].List()
+	keys := args[0].List()
+	values := args[1].List()
 	if len(keys) != len(values) {
 		return value.Null, invalid("there must be as many keys as values, found %d and %d", len(keys), len(values))
 	}
@@ -259,7 +264,8 @@ func getKey(_ *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func getKeys(c *fn.Context, args []value.Value) (value.Value, error) {
-	keys, defaults := args[1].List(), args[2].List()
+	keys := args[1].List()
+	defaults := args[2].List()
 	return c.ListOf(len(keys), func(i int) (value.Value, error) {
 		return entryOr(args[0].Map(), keys[i], itemAt(defaults, i), args[3].Bool())
 	})
@@ -305,7 +311,8 @@ func sortedProperties(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func flattenMap(c *fn.Context, args []value.Value) (value.Value, error) {
-	out, count := entries{context: c}, 0
+	out := entries{context: c}
+	count := 0
 	var visit func(prefix string, m *value.Map) error
 	visit = func(prefix string, m *value.Map) error {
 		for i := range m.Len() {
@@ -385,7 +392,8 @@ func nested(c *fn.Context, m *value.Map, delimiter string) (value.Value, error) 
 // group, or all of them.
 func groupBy(all bool) fn.Body {
 	return func(c *fn.Context, args []value.Value) (value.Value, error) {
-		groups, order := map[string]*items{}, []string{}
+		groups := map[string]*items{}
+		order := []string{}
 		for _, v := range args[0].List() {
 			if !holder.Has(v.Kind()) {
 				continue
@@ -403,7 +411,8 @@ func groupBy(all bool) fn.Body {
 				return value.Null, err
 			}
 			if groups[key] == nil {
-				groups[key], order = &items{context: c}, append(order, key)
+				groups[key] = &items{context: c}
+				order = append(order, key)
 			}
 			if err := groups[key].add(v); err != nil {
 				return value.Null, err

@@ -37,7 +37,8 @@ func mergeProcedures() []*fn.Procedure {
 // withStats returns the code of a procedure that adds the counts of its changes to the rows of another.
 func withStats(p *fn.Procedure) func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
-		before, merged := changesSoFar(c), items{context: c}
+		before := changesSoFar(c)
+		merged := items{context: c}
 		err := p.Call(c, args, func(row []value.Value) error { return merged.add(row[0]) })
 		stats := changesSince(c, before)
 		for i := 0; i < len(merged.list) && err == nil; i++ {
@@ -61,7 +62,8 @@ func mergeNode(c *fn.Context, args []value.Value, yield func([]value.Value) erro
 			if label.Kind() != value.KindString || label.Str() == "" {
 				return invalid("labels must be texts that are not empty. For a node without labels, pass an empty list")
 			}
-			if pattern.Add(":" + quoted(label.Str())); pattern.Err() != nil {
+			pattern.Add(":" + quoted(label.Str()))
+			if pattern.Err() != nil {
 				return pattern.Err()
 			}
 		}

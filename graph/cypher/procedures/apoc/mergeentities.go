@@ -93,7 +93,8 @@ func mergedProperties(c *fn.Context, all []value.Value, how merging) (value.Valu
 		for i := range properties.Len() {
 			key, v := properties.At(i)
 			if values[key] == nil {
-				values[key], order = &items{context: c}, append(order, key)
+				values[key] = &items{context: c}
+				order = append(order, key)
 			}
 			if err := values[key].add(v); err != nil {
 				return value.Null, err
@@ -213,9 +214,12 @@ func mergeNodes(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	}
 	all = slices.DeleteFunc(all, func(v value.Value) bool { return !exists(c, v) }) // an earlier row has merged them
 	s := settings{m: mapOrEmpty(args[1])}
-	self, mergeRels, preserve := s.flag("produceSelfRel", true), s.flag("mergeRels", false), s.flag("preserveExistingSelfRels", true)
+	self := s.flag("produceSelfRel", true)
+	mergeRels := s.flag("mergeRels", false)
+	preserve := s.flag("preserveExistingSelfRels", true)
 	how, err := newMerging(c, args[1], value.KindNode)
-	if err = cmp.Or(err, s.err); err != nil {
+	err = cmp.Or(err, s.err)
+	if err != nil {
 		return err
 	}
 	if len(all) == 1 {

@@ -19,7 +19,8 @@ type labelledEnd struct {
 
 // countEnds counts all relationships by their type and the labels at each end.
 func countEnds(c *fn.Context) (map[labelledEnd]int64, error) {
-	counts, all := map[labelledEnd]int64{}, c.Graph.Relationships()
+	counts := map[labelledEnd]int64{}
+	all := c.Graph.Relationships()
 	var labels []graph.Label
 	for id, ok := all.Next(); ok; id, ok = all.Next() {
 		r, _ := c.Graph.Relationship(id)
@@ -73,13 +74,15 @@ func survey(c *fn.Context, config value.Value) (*describe.Description, error) {
 
 // findPatterns returns each combination of a label, a type and a label that a relationship has.
 func findPatterns(c *fn.Context) (found []describe.Pattern, err error) {
-	g, seen := c.Graph, map[[2]labelledEnd]bool{}
+	g := c.Graph
+	seen := map[[2]labelledEnd]bool{}
 	var starts, ends []graph.Label
 	err = wholeGraph(c).relationships.each(func(v value.Value) error {
 		r, _ := g.Relationship(v.RelationshipID())
 		starts, ends = g.NodeLabels(r.Start, starts[:0]), g.NodeLabels(r.End, ends[:0])
 		for i := range len(starts) * len(ends) {
-			from, to := starts[i/len(ends)], ends[i%len(ends)]
+			from := starts[i/len(ends)]
+			to := ends[i%len(ends)]
 			key := [2]labelledEnd{{from, r.Type, true}, {to, r.Type, false}}
 			if err := c.Charge(when(seen[key], 0, profileBytes)); err != nil {
 				return err
@@ -118,8 +121,11 @@ var statsColumns = []string{"labelCount", "relTypeCount", "propertyKeyCount", "n
 
 func metaStats(c *fn.Context, _ []value.Value, yield func([]value.Value) error) error {
 	unused := func(n describe.NameCount) bool { return n.Count == 0 }
-	labels, types := slices.DeleteFunc(describe.Labels(c.Graph), unused), slices.DeleteFunc(describe.RelationshipTypes(c.Graph), unused)
-	byLabel, byType, byPattern := entries{context: c}, entries{context: c}, entries{context: c}
+	labels := slices.DeleteFunc(describe.Labels(c.Graph), unused)
+	types := slices.DeleteFunc(describe.RelationshipTypes(c.Graph), unused)
+	byLabel := entries{context: c}
+	byType := entries{context: c}
+	byPattern := entries{context: c}
 	for _, one := range []struct {
 		into          *entries
 		names         []describe.NameCount
@@ -150,13 +156,16 @@ func addPatternCounts(c *fn.Context, into *entries) error {
 		return err
 	}
 	for end, count := range ends {
-		label, typ := c.Graph.LabelName(end.label), c.Graph.TypeName(end.typ)
+		label := c.Graph.LabelName(end.label)
+		typ := c.Graph.TypeName(end.typ)
 		if err := c.Charge(len(label) + len(typ) + textBytes); err != nil {
 			return err
 		}
-		before, after := "()-[:"+typ, "]->(:"+label+")"
+		before := "()-[:" + typ
+		after := "]->(:" + label + ")"
 		if end.start {
-			before, after = "(:"+label+")-[:"+typ, "]->()"
+			before = "(:" + label + ")-[:" + typ
+			after = "]->()"
 		}
 		if err := into.set(before+after, value.Int(count)); err != nil {
 			return err

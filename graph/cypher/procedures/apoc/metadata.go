@@ -57,7 +57,8 @@ func yieldData(c *fn.Context, config value.Value, part *entitySet, yield func([]
 	if err != nil {
 		return err
 	}
-	no, zero := value.Bool(false), value.Int(0)
+	no := value.Bool(false)
+	zero := value.Int(0)
 	for _, p := range slices.Concat(s.relationships, s.nodes) {
 		for _, one := range p.connections {
 			err := yield([]value.Value{
@@ -90,7 +91,9 @@ func metaSchema(c *fn.Context, args []value.Value, yield func([]value.Value) err
 	if err != nil {
 		return err
 	}
-	properties, reaching, isLabel := map[*profile]value.Value{}, map[string][]*connection{}, map[string]bool{}
+	properties := map[*profile]value.Value{}
+	reaching := map[string][]*connection{}
+	isLabel := map[string]bool{}
 	for _, p := range s.nodes {
 		isLabel[p.Name] = true
 		for _, one := range p.connections {
@@ -138,7 +141,8 @@ func (s *sample) describeProperties(p *profile) (properties, labels value.Value,
 // describeConnections returns the types at a label. As in APOC, a type in both directions is outgoing and has the labels of both, and
 // count is that of the opposite direction at the start of the first connection.
 func describeConnections(leaving, reaching []*connection, properties map[*profile]value.Value) value.Value {
-	first, labels := map[*profile]int{}, map[*profile][]string{}
+	first := map[*profile]int{}
+	labels := map[*profile][]string{}
 	all := slices.Concat(leaving, reaching)
 	for i, one := range all {
 		if _, known := first[one.typ]; !known {

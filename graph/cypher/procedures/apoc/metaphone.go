@@ -43,7 +43,8 @@ func metaphoneOf(c *fn.Context, word string) (string, error) {
 			return "", err
 		}
 		sound, letters := w.sound()
-		code, w.at = append(code, sound...), w.at+letters
+		code = append(code, sound...)
+		w.at += letters
 	}
 	return string(code[:min(len(code), length)]), nil
 }

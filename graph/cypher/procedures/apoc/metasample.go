@@ -89,7 +89,8 @@ func takeSample(c *fn.Context, config value.Value, part *entitySet) (s *sample, 
 }
 
 func (s *sample) addTypes() error {
-	g, inPart := s.context.Graph, map[graph.Type]bool{}
+	g := s.context.Graph
+	inPart := map[graph.Type]bool{}
 	if s.part != nil {
 		for _, v := range s.part.relationships {
 			r, _ := g.Relationship(v.RelationshipID())
@@ -119,14 +120,17 @@ func (s *sample) addLabel(counted describe.NameCount) error {
 	p := &profile{NameCount: counted, entity: graph.NodeEntity, seen: map[graph.PropertyKey]bool{}}
 	s.nodes = append(s.nodes, p)
 	label, _ := g.Label(counted.Name)
-	stride, step := max(1, int(int64(counted.Count)/s.size)), 0
-	connections, all := map[graph.Type]*connection{}, g.NodesWithLabel(label)
+	stride := max(1, int(int64(counted.Count)/s.size))
+	step := 0
+	connections := map[graph.Type]*connection{}
+	all := g.NodesWithLabel(label)
 	for id, ok := all.Next(); ok; id, ok = all.Next() {
 		err := c.Poll(step)
 		if err == nil && (s.part == nil && step%stride == 0 || s.part != nil && s.part.hasNode(id)) {
 			err = cmp.Or(s.addProperties(p, value.Node(id), id), s.addRelationships(p, connections, id))
 		}
-		if step++; err != nil {
+		step++
+		if err != nil {
 			return err
 		}
 	}
@@ -154,7 +158,8 @@ func (s *sample) addProperties(p *profile, entity value.Value, node graph.NodeID
 }
 
 func (s *sample) addRelationships(p *profile, connections map[graph.Type]*connection, node graph.NodeID) error {
-	g, counted := s.context.Graph, map[graph.Type]bool{}
+	g := s.context.Graph
+	counted := map[graph.Type]bool{}
 	var labels []graph.Label
 	return eachRelationship(s.context, node, []follow{{direction: graph.Outgoing}}, func(e *graph.Expansion) error {
 		typ := s.byType[e.Type()]
@@ -171,8 +176,12 @@ func (s *sample) addRelationships(p *profile, connections map[graph.Type]*connec
 		}
 		if !counted[e.Type()] {
 			counted[e.Type()] = true
-			out, in := g.Degree(node, graph.Outgoing, []graph.Type{e.Type()}), g.Degree(node, graph.Incoming, []graph.Type{e.Type()})
-			one.nodes, one.out, one.in, one.several = one.nodes+1, one.out+int64(out), one.in+int64(in), one.several || out > 1
+			out := g.Degree(node, graph.Outgoing, []graph.Type{e.Type()})
+			in := g.Degree(node, graph.Incoming, []graph.Type{e.Type()})
+			one.nodes++
+			one.out += int64(out)
+			one.in += int64(in)
+			one.several = one.several || out > 1
 		}
 		labels = g.NodeLabels(e.Other(), labels[:0])
 		for _, l := range labels {

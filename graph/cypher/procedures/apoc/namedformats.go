@@ -81,7 +81,8 @@ var durationComponents = map[rune]string{
 }
 
 func formatDurationComponents(c *fn.Context, args []value.Value) (value.Value, error) {
-	text, name := args[1].Str(), formatName(args[1].Str())
+	text := args[1].Str()
+	name := formatName(args[1].Str())
 	if name == "iso_date_time" {
 		name = "iso_local_date_time"
 	}

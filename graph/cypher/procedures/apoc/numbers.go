@@ -15,7 +15,9 @@ import (
 )
 
 func numberFunctions() []*fn.Function {
-	text, pattern, lang := need("text", fn.Text), or("pattern", fn.Text, value.String("")), or("lang", fn.Text, value.String("en"))
+	text := need("text", fn.Text)
+	pattern := or("pattern", fn.Text, value.String(""))
+	lang := or("lang", fn.Text, value.String("en"))
 	angle := need("value", fn.Number)
 	all := []*fn.Function{
 		define("apoc.number.format", "the number as a text, by a pattern such as `'#,##0.00'` or `'0.0;(0.0)'`", fn.Text, formatNumber, need("number", fn.Any), pattern, lang),
@@ -87,7 +89,8 @@ func numberIn(text, pattern, lang string) (string, error) {
 	var suffix string
 	if pattern != "" {
 		if unsigned, negative := strings.CutPrefix(text, p.minusPrefix); negative && (p.minusPrefix != p.prefix || strings.HasSuffix(text, p.minusSuffix)) {
-			text, suffix = "-"+unsigned, p.minusSuffix
+			text = "-" + unsigned
+			suffix = p.minusSuffix
 		} else if unsigned, positive := strings.CutPrefix(text, p.prefix); positive {
 			text, suffix = unsigned, p.suffix
 		} else {
@@ -174,13 +177,15 @@ func toRoman(_ *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func fromRoman(c *fn.Context, args []value.Value) (value.Value, error) {
-	rest, n := args[0].Str(), int64(0)
+	rest := args[0].Str()
+	n := int64(0)
 	for step := 0; ; step++ {
 		at := slices.IndexFunc(numerals, func(one numeral) bool { return strings.EqualFold(rest[:min(len(rest), len(one.text))], one.text) })
 		if err := c.Poll(step); at < 0 || err != nil {
 			return value.Int(n), err
 		}
-		rest, n = rest[len(numerals[at].text):], n+numerals[at].n
+		rest = rest[len(numerals[at].text):]
+		n += numerals[at].n
 	}
 }
 
@@ -189,10 +194,12 @@ var operatorWords = map[string]string{"and": "&", "or": "|", "xor": "^", "not": 
 
 func bitwise(_ *fn.Context, args []value.Value) (value.Value, error) {
 	operator := strings.ToLower(args[1].Str()[:min(len(args[1].Str()), maxShown)])
-	if operator = cmp.Or(operatorWords[operator], operator); operator == "" || args[2].IsNull() && operator != "~" {
+	operator = cmp.Or(operatorWords[operator], operator)
+	if operator == "" || args[2].IsNull() && operator != "~" {
 		return value.Null, nil
 	}
-	a, b := args[0].Int(), when(args[2].IsNull(), args[0], args[2]).Int()
+	a := args[0].Int()
+	b := when(args[2].IsNull(), args[0], args[2]).Int()
 	shift := uint64(b) & 63
 	results := map[string]int64{"&": a & b, "|": a | b, "^": a ^ b, "~": ^a, "<<": a << shift, ">>": a >> shift, ">>>": int64(uint64(a) >> shift)}
 	result, ok := results[operator]

@@ -36,7 +36,8 @@ func combinePaths(_ *fn.Context, args []value.Value) (value.Value, error) {
 	if args[0].IsNull() || args[1].IsNull() {
 		return when(args[0].IsNull(), args[1], args[0]), nil
 	}
-	first, second := args[0].Path(), args[1].Path()
+	first := args[0].Path()
+	second := args[1].Path()
 	if first.Nodes[len(first.Nodes)-1] != second.Nodes[0] {
 		return value.Null, invalid("Paths don't connect on their end and start-nodes: the second must begin where the first ends")
 	}
@@ -63,7 +64,8 @@ func createPath(c *fn.Context, args []value.Value) (value.Value, error) {
 		default:
 			return value.Null, invalid("the relationships do not form a path")
 		}
-		p.Nodes, p.Relationships = append(p.Nodes, at), append(p.Relationships, v.RelationshipID())
+		p.Nodes = append(p.Nodes, at)
+		p.Relationships = append(p.Relationships, v.RelationshipID())
 		if err := c.Charge(4 * valueBytes); err != nil {
 			return value.Null, err
 		}
@@ -72,7 +74,8 @@ func createPath(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func pathProcedures() []*fn.Procedure {
-	start, config := fn.Param{Name: "startNode", Types: fn.Any}, fn.Param{Name: "config", Types: fn.Map}
+	start := fn.Param{Name: "startNode", Types: fn.Any}
+	config := fn.Param{Name: "config", Types: fn.Map}
 	path := []string{"path"}
 	return []*fn.Procedure{
 		{

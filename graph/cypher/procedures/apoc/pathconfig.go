@@ -35,7 +35,9 @@ func newPathConfig(c *fn.Context, config value.Value, unique uniqueness) (*pathC
 	p := &pathConfig{walk: walk{context: c, unique: unique}}
 	r := settings{m: mapOrEmpty(config)}
 	p.min, p.max = int(r.number("minLevel", -1)), int(r.number("maxLevel", -1))
-	p.limit, p.optional, p.deep = r.number("limit", -1), r.flag("optional", false), !r.flag("bfs", true)
+	p.limit = r.number("limit", -1)
+	p.optional = r.flag("optional", false)
+	p.deep = !r.flag("bfs", true)
 	p.filterStart = r.flag("filterStartNode", false)
 	if name := r.word("uniqueness"); name != "" && unique != nodeGlobal {
 		p.unique = uniqueness(name)
@@ -53,7 +55,9 @@ func newPathConfig(c *fn.Context, config value.Value, unique uniqueness) (*pathC
 }
 
 func (p *pathConfig) readFilters(r *settings) error {
-	relationships, labels, sequence := r.text("relationshipFilter"), r.text("labelFilter"), r.text("sequence")
+	relationships := r.text("relationshipFilter")
+	labels := r.text("labelFilter")
+	sequence := r.text("sequence")
 	if err := p.context.Charge(filterBytes * (len(relationships) + len(labels) + len(sequence))); err != nil {
 		return err
 	}
@@ -66,10 +70,12 @@ func (p *pathConfig) readFilters(r *settings) error {
 	}
 	for part := range strings.SplitSeq(labels, ",") {
 		f := parseLabels(part)
-		p.labels, p.onlyEndLabels = append(p.labels, f), p.onlyEndLabels || len(f.ends)+len(f.terminators) > 0
+		p.labels = append(p.labels, f)
+		p.onlyEndLabels = p.onlyEndLabels || len(f.ends)+len(f.terminators) > 0
 	}
 	if !atStart {
-		p.offset, p.leadIn = 1, min(1, len(p.steps)-1)
+		p.offset = 1
+		p.leadIn = min(1, len(p.steps)-1)
 	}
 	return nil
 }
@@ -93,7 +99,8 @@ func splitSequence(sequence string, atStart bool) (relationships, labels string)
 func parseLabels(text string) labelFilter {
 	var f labelFilter
 	for part := range strings.SplitSeq(text, "|") {
-		if part = strings.TrimSpace(part); part == "" {
+		part = strings.TrimSpace(part)
+		if part == "" {
 			continue
 		}
 		list := &f.allowed

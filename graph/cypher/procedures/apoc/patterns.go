@@ -15,7 +15,9 @@ import (
 
 // patternFunctions take Java's regular expressions.
 func patternFunctions() []*fn.Function {
-	text, pattern, replacement := need("text", fn.Text), need("regex", fn.Text), need("replacement", fn.Text)
+	text := need("text", fn.Text)
+	pattern := need("regex", fn.Text)
+	replacement := need("replacement", fn.Text)
 	return []*fn.Function{
 		define("apoc.text.replace", "the text with all matches replaced. `$1` and `${name}` stand for a group", fn.Text, replaceMatches, text, pattern, replacement),
 		define("apoc.text.regreplace", "the same as `apoc.text.replace()`", fn.Text, replaceMatches, text, pattern, replacement),
@@ -56,7 +58,9 @@ func eachMatch(c *fn.Context, text, expression string, visit func(m regex.Match,
 const matchBytes = 64
 
 func replaceMatches(c *fn.Context, args []value.Value) (value.Value, error) {
-	text, replacement, end := args[0].Str(), args[2].Str(), 0
+	text := args[0].Str()
+	replacement := args[2].Str()
+	end := 0
 	b := c.NewTextBuilder()
 	err := eachMatch(c, text, args[1].Str(), func(m regex.Match, names []string) error {
 		b.Add(text[end:m.Start])
@@ -112,7 +116,9 @@ func substitute(c *fn.Context, b *fn.TextBuilder, replacement string, groups []r
 }
 
 func splitMatches(c *fn.Context, args []value.Value) (value.Value, error) {
-	text, limit, end := args[0].Str(), args[2].Int(), 0
+	text := args[0].Str()
+	limit := args[2].Int()
+	end := 0
 	out := items{context: c}
 	err := eachMatch(c, text, args[1].Str(), func(m regex.Match, _ []string) error {
 		if m.End == 0 || limit > 0 && int64(len(out.list)) >= limit-1 {

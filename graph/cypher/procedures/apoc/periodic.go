@@ -44,7 +44,8 @@ func truncate(c *fn.Context, args []value.Value, _ func([]value.Value) error) er
 				deleted, err = one(c, "MATCH "+pattern+" WITH e LIMIT $size DETACH DELETE e RETURN count(*)", size)
 				return err
 			})
-			if s.fail(err); failed != "" {
+			s.fail(err)
+			if failed != "" {
 				s.fail(invalid("a batch failed: %s", failed))
 			}
 		}
@@ -175,7 +176,8 @@ func (i *iteration) add(columns []string, row []value.Value) error {
 			bytes += int(row[at].Spread())
 		}
 	}
-	i.rows, i.held = append(i.rows, value.MapOf(b.Map())), i.held+bytes
+	i.rows = append(i.rows, value.MapOf(b.Map()))
+	i.held += bytes
 	if err := i.context.Charge(bytes); err != nil || int64(len(i.rows)) < i.size {
 		return err
 	}
@@ -353,7 +355,8 @@ func commitRepeatedly(c *fn.Context, args []value.Value, yield func([]value.Valu
 			c.Queries.GiveUp(failed)
 			count = 0
 		}
-		if updates += count; count <= 0 {
+		updates += count
+		if count <= 0 {
 			break
 		}
 		executions++

@@ -3,7 +3,10 @@ package apoc
 import "github.com/hivellm/nexus/graph/cypher/fn"
 
 func refactorProcedures() []*fn.Procedure {
-	rel, node, nodes, rels := fn.Param{Name: "relationship", Types: fn.Relationship}, fn.Param{Name: "newNode", Types: fn.Node}, fn.Param{Name: "nodes", Types: fn.List}, fn.Param{Name: "rels", Types: fn.List}
+	rel := fn.Param{Name: "relationship", Types: fn.Relationship}
+	node := fn.Param{Name: "newNode", Types: fn.Node}
+	nodes := fn.Param{Name: "nodes", Types: fn.List}
+	rels := fn.Param{Name: "rels", Types: fn.List}
 	config := fn.Param{Name: "config", Types: fn.Map}
 	changed := []string{"input", "output", "error"}
 	// moved replaces a relationship, as neither its type nor its nodes can change.
@@ -88,7 +91,9 @@ const (
 
 func renameProcedures() []*fn.Procedure {
 	text := func(name string) fn.Param { return fn.Param{Name: name, Types: fn.Text} }
-	nodes, rels, config := fn.Param{Name: "nodes", Types: fn.List}, fn.Param{Name: "rels", Types: fn.List}, fn.Param{Name: "config", Types: fn.Map}
+	nodes := fn.Param{Name: "nodes", Types: fn.List}
+	rels := fn.Param{Name: "rels", Types: fn.List}
+	config := fn.Param{Name: "config", Types: fn.Map}
 	return []*fn.Procedure{{
 		Name: "apoc.refactor.rename.label", Writes: true, Params: []fn.Param{text("oldLabel"), text("newLabel"), nodes}, Optional: 1, Columns: renamed,
 		Description: "renames a label of all nodes, or of the given ones. `constraints` and `indexes` are what the new label lacks",

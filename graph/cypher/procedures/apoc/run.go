@@ -6,7 +6,8 @@ import (
 )
 
 func queryFunctions() []*fn.Function {
-	statement, params := need("statement", fn.Text), fill("params", fn.Map, noEntries)
+	statement := need("statement", fn.Text)
+	params := fill("params", fn.Map, noEntries)
 	return []*fn.Function{
 		volatile(reads(define("apoc.cypher.runFirstColumnSingle", "the first value of the first column of a reading query", fn.Any, firstValue, statement, params))),
 		volatile(reads(define("apoc.cypher.runFirstColumnMany", "the first column of a reading query as a list", fn.List, firstColumn, statement, params))),
@@ -130,7 +131,8 @@ func runCase(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 		return invalid("conditionals must be a list of conditions and queries in turn, found %d items", len(pairs))
 	}
 	for i := 0; i < len(pairs); i += 2 {
-		condition, text := pairs[i], pairs[i+1]
+		condition := pairs[i]
+		text := pairs[i+1]
 		if !condition.IsNull() && condition.Kind() != value.KindBool || text.Kind() != value.KindString {
 			return invalid("conditionals must be a list of conditions and queries in turn, found %s and %s", condition.Kind(), text.Kind())
 		}

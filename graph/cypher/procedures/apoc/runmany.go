@@ -37,7 +37,9 @@ func runMany(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 			s.fail(c.Charge(0))
 			continue
 		}
-		rows, before, began := int64(0), changesSoFar(c), milliseconds(c)
+		rows := int64(0)
+		before := changesSoFar(c)
+		began := milliseconds(c)
 		s.fail(runText(c, []value.Value{value.String(text), args[1]}, func(row []value.Value) error {
 			rows++
 			return yield([]value.Value{value.Int(rows - 1), row[0]})

@@ -13,7 +13,9 @@ import (
 )
 
 func schemaFunctions() []*fn.Function {
-	label, typ, properties := need("labelName", fn.Text), need("type", fn.Text), giving(value.Bool(false), need("propertyNames", fn.List))
+	label := need("labelName", fn.Text)
+	typ := need("type", fn.Text)
+	properties := giving(value.Bool(false), need("propertyNames", fn.List))
 	return []*fn.Function{
 		reads(define("apoc.schema.node.indexExists", "whether the label has an index of these properties", fn.Boolean, indexExists(graph.NodeEntity), label, properties)),
 		reads(define("apoc.schema.node.constraintExists", "whether the label has a constraint on these properties", fn.Boolean, constraintExists(graph.NodeEntity), label, properties)),
@@ -80,7 +82,9 @@ func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, ar
 		if err != nil {
 			return err
 		}
-		indexes, constraints, ids := c.Indexes(), c.Constraints(), map[string]uint64{}
+		indexes := c.Indexes()
+		constraints := c.Constraints()
+		ids := map[string]uint64{}
 		for _, x := range indexes {
 			ids["index "+x.Name] = x.ID
 		}
@@ -88,7 +92,8 @@ func listSchema(entity graph.EntityKind, included string) func(c *fn.Context, ar
 		slices.SortStableFunc(indexes, func(a, b graph.IndexDefinition) int { return slices.Compare(a.LabelsOrTypes, b.LabelsOrTypes) })
 		for i := 0; i < len(constraints) && err == nil; i++ {
 			x := &constraints[i]
-			if ids["constraint "+x.Name] = x.ID; x.Entity == entity && !filter.leavesOut(x.LabelOrType) {
+			ids["constraint "+x.Name] = x.ID
+			if x.Entity == entity && !filter.leavesOut(x.LabelOrType) {
 				err = yield(constraintRow(x, ids["index "+x.OwnedIndex]))
 			}
 		}
@@ -132,11 +137,14 @@ func indexRow(g *graph.Graph, x *graph.IndexDefinition, constraint uint64) []val
 	if x.Entity == graph.RelationshipEntity {
 		return row
 	}
-	size, selectivity := uint64(0), 1.0
+	size := uint64(0)
+	selectivity := 1.0
 	if index, ok := g.Schema().Index(x.Name); ok && index.Len() > 0 {
-		size, selectivity = index.Len(), float64(index.DistinctEstimate())/float64(index.Len())
+		size = index.Len()
+		selectivity = float64(index.DistinctEstimate()) / float64(index.Len())
 	}
-	properties, provider := " {"+strings.Join(x.Properties, ", ")+"}", strings.ToLower(kind)
+	properties := " {" + strings.Join(x.Properties, ", ") + "}"
+	provider := strings.ToLower(kind)
 	if x.Kind == graph.LookupIndex {
 		properties, provider = "", "token-lookup"
 	}
@@ -147,9 +155,11 @@ func indexRow(g *graph.Graph, x *graph.IndexDefinition, constraint uint64) []val
 
 // schemaRow returns the columns that nodes and relationships have in common.
 func schemaRow(entity graph.EntityKind, over, properties []string, status, kind string) []value.Value {
-	labelOrType, shown := texts(over), "["+strings.Join(over, ", ")+"],"
+	labelOrType := texts(over)
+	shown := "[" + strings.Join(over, ", ") + "],"
 	if len(over) == 1 {
-		labelOrType, shown = value.String(over[0]), over[0]
+		labelOrType = value.String(over[0])
+		shown = over[0]
 	}
 	name := ":" + shown + "(" + strings.Join(properties, ",") + ")"
 	if entity == graph.RelationshipEntity {

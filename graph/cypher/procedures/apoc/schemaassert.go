@@ -32,7 +32,8 @@ func assertedOf(c *fn.Context, given value.Value) ([]asserted, error) {
 			if len(all) == maxAsserted {
 				return nil, invalid("one call can assert at most %d indexes and as many constraints", maxAsserted)
 			}
-			one, keys := asserted{label: label, composite: item.Kind() == value.KindList}, []value.Value{item}
+			one := asserted{label: label, composite: item.Kind() == value.KindList}
+			keys := []value.Value{item}
 			if one.composite {
 				keys = item.List()
 			}

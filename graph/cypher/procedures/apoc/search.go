@@ -11,7 +11,8 @@ import (
 
 func searchProcedures() []*fn.Procedure {
 	params := []fn.Param{{Name: "labelPropertyMap", Types: fn.Map | fn.Text}, {Name: "operator", Types: fn.Text}, anyValue}
-	node, reduced := []string{"node"}, []string{"id", "labels", "values"}
+	node := []string{"node"}
+	reduced := []string{"id", "labels", "values"}
 	const merged = `CALL apoc.search.nodeAllReduced(labelPropertyMap, operator, value) YIELD id, labels, values
 		RETURN id, collect(DISTINCT labels[0]) AS labels, apoc.map.mergeList(collect(values)) AS values`
 	return []*fn.Procedure{{
@@ -36,7 +37,8 @@ var searchOperators = []string{"=", "starts with", "ends with", "contains", "<>"
 func search(reduced bool) func(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	return func(c *fn.Context, args []value.Value, yield func([]value.Value) error) (err error) {
 		operator := strings.TrimSpace(textOrEmpty(args[1]))
-		if operator = strings.ToLower(operator[:min(len(operator), maxShown)]); operator == "exact" {
+		operator = strings.ToLower(operator[:min(len(operator), maxShown)])
+		if operator == "exact" {
 			operator = "="
 		}
 		if !slices.Contains(searchOperators, operator) {

@@ -9,8 +9,12 @@ import (
 
 // setFunctions compare items as DISTINCT does.
 func setFunctions() []*fn.Function {
-	coll, none, item := need("coll", fn.List), fill("coll", fn.List, empty), may("item", fn.Any)
-	first, second, values := may("first", fn.List), may("second", fn.List), may("values", fn.List)
+	coll := need("coll", fn.List)
+	none := fill("coll", fn.List, empty)
+	item := may("item", fn.Any)
+	first := may("first", fn.List)
+	second := may("second", fn.List)
+	values := may("values", fn.List)
 	orEmpty := func(p param) param { return fill(p.Name, fn.List, empty) }
 	return []*fn.Function{
 		define("apoc.coll.toSet", "the items without duplicates", fn.List, toSet, coll),

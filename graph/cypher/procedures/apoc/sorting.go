@@ -10,7 +10,9 @@ import (
 )
 
 func sortFunctions() []*fn.Function {
-	coll, numbers, none := need("coll", fn.List), need("numbers", fn.List), fill("coll", fn.List, empty)
+	coll := need("coll", fn.List)
+	numbers := need("numbers", fn.List)
+	none := fill("coll", fn.List, empty)
 	return []*fn.Function{
 		define("apoc.coll.sort", "the list in ascending order", fn.List, sortList, none),
 		define("apoc.coll.sortText", "the texts in the order of a dictionary: an English one, or that of `{locale: 'sv'}`", fn.List, sortText, none, or("conf", fn.Map, noEntries)),
@@ -41,7 +43,8 @@ func sortedBy(c *fn.Context, list []value.Value, compare func(a, b value.Value) 
 	}
 	steps, stopped := 0, error(nil)
 	slices.SortStableFunc(copied.List(), func(a, b value.Value) int {
-		if steps++; stopped == nil {
+		steps++
+		if stopped == nil {
 			stopped = c.Poll(steps)
 		}
 		if stopped != nil {
@@ -259,7 +262,8 @@ func runningTotal(c *fn.Context, args []value.Value) (value.Value, error) {
 	if len(args[0].List()) == 0 {
 		return value.Null, nil
 	}
-	sum, out := value.Int(0), items{context: c}
+	sum := value.Int(0)
+	out := items{context: c}
 	err := eachNumber(c, args[0].List(), func(v value.Value, _ float64) error {
 		added, err := value.Add(sum, v)
 		if err != nil {
@@ -293,7 +297,8 @@ func randomItem(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func randomItems(c *fn.Context, args []value.Value) (value.Value, error) {
-	list, count := args[0].List(), max(args[1].Int(), 0)
+	list := args[0].List()
+	count := max(args[1].Int(), 0)
 	if len(list) == 0 {
 		return empty, nil
 	}

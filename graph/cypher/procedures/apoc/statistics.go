@@ -65,17 +65,21 @@ func degrees(c *fn.Context, args []value.Value, yield func([]value.Value) error)
 
 func degreeDistribution(c *fn.Context, s step) ([]value.Value, error) {
 	g := c.Graph
-	wanted, total := follows(g, []step{s}), g.Meta().Relationships
+	wanted := follows(g, []step{s})
+	total := g.Meta().Relationships
 	if s.typ != "" {
 		total = 0
 		if t, ok := g.Type(s.typ); ok {
 			total = g.TypeCount(t)
 		}
 	}
-	nodes, sum, byDegree := 0.0, 0.0, map[int64]float64{}
+	nodes := 0.0
+	sum := 0.0
+	byDegree := map[int64]float64{}
 	err := wholeGraph(c).nodes.each(func(node value.Value) error {
 		degree := degreeOf(g, node.NodeID(), wanted)
-		nodes, sum = nodes+1, sum+float64(degree)
+		nodes++
+		sum += float64(degree)
 		byDegree[degree]++
 		return c.Charge(when(byDegree[degree] == 1, entryBytes, 0))
 	})
@@ -84,7 +88,8 @@ func degreeDistribution(c *fn.Context, s step) ([]value.Value, error) {
 	for _, permille := range []float64{500, 750, 900, 950, 990, 999, 1000, 0} {
 		found, below := int64(0), 0.0
 		for i := 0; i < len(ordered) && below < max(1, math.Ceil(permille*nodes/1000)); i++ {
-			found, below = ordered[i], below+byDegree[ordered[i]]
+			found = ordered[i]
+			below += byDegree[ordered[i]]
 		}
 		row = append(row, value.Int(found))
 	}
@@ -110,7 +115,9 @@ func countNodes(c *fn.Context, args []value.Value) (value.Value, error) {
 			steps = append(steps, parseStep(e.item.Str()))
 		}
 	}
-	labels, wanted, seen := args[0].List(), follows(g, steps), map[graph.NodeID]bool{}
+	labels := args[0].List()
+	wanted := follows(g, steps)
+	seen := map[graph.NodeID]bool{}
 	if len(labels) == 0 {
 		labels = texts(g.LabelNames()).List()
 	}
@@ -129,7 +136,8 @@ func countNodes(c *fn.Context, args []value.Value) (value.Value, error) {
 			all := g.NodesWithLabel(label)
 			for id, ok := all.Next(); ok && err == nil; id, ok = all.Next() {
 				counts := !seen[id] && degreeOf(g, id, wanted) > 0
-				if err = c.Charge(when(counts, seenBytes, 0)); counts {
+				err = c.Charge(when(counts, seenBytes, 0))
+				if counts {
 					seen[id] = true
 				}
 			}

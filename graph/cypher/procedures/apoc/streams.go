@@ -51,7 +51,8 @@ type byteBuffer struct {
 }
 
 func (b *byteBuffer) Write(p []byte) (int, error) {
-	size, more := len(b.bytes)+len(p), 0
+	size := len(b.bytes) + len(p)
+	more := 0
 	if size > cap(b.bytes) {
 		more = 2 * size
 	}

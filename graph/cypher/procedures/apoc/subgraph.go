@@ -12,7 +12,9 @@ import (
 // subgraphProcedures change several nodes and the relationships between them.
 func subgraphProcedures() []*fn.Procedure {
 	text := func(name string) fn.Param { return fn.Param{Name: name, Types: fn.Text} }
-	nodes, config, cloned := fn.Param{Name: "nodes", Types: fn.List}, fn.Param{Name: "config", Types: fn.Map}, []string{"input", "output", "error"}
+	nodes := fn.Param{Name: "nodes", Types: fn.List}
+	config := fn.Param{Name: "config", Types: fn.Map}
+	cloned := []string{"input", "output", "error"}
 	return []*fn.Procedure{{
 		Name: "apoc.refactor.cloneSubgraph", Writes: true, Params: []fn.Param{nodes, {Name: "rels", Types: fn.List}, config}, Optional: 2, Columns: cloned, Call: cloneSubgraph,
 		Description: "copies nodes, and the given or else all relationships between them. `config` can have `skipProperties`, and `standinNodes`: pairs of a node and " +
@@ -43,9 +45,11 @@ func subgraphProcedures() []*fn.Procedure {
 
 func cloneSubgraph(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	s := settings{m: mapOrEmpty(args[2])}
-	skipped, standins := s.get("skipProperties", fn.List), s.get("standinNodes", fn.List)
+	skipped := s.get("skipProperties", fn.List)
+	standins := s.get("standinNodes", fn.List)
 	nodes, err := distinctEntities(c, args[0], value.KindNode)
-	if err = cmp.Or(err, s.err); err != nil || len(nodes) == 0 {
+	err = cmp.Or(err, s.err)
+	if err != nil || len(nodes) == 0 {
 		return err
 	}
 	relationships, err := distinctEntities(c, args[1], value.KindRelationship)
@@ -106,7 +110,8 @@ func deleteAndReconnect(c *fn.Context, args []value.Value, yield func([]value.Va
 	}
 	strategy := s.choice("relationshipSelectionStrategy", "incoming", "outgoing", "merge")
 	how, err := newMerging(c, args[2], value.KindRelationship)
-	if err = cmp.Or(err, s.err); err != nil {
+	err = cmp.Or(err, s.err)
+	if err != nil {
 		return err
 	}
 	doomed, err := distinctEntities(c, args[1], value.KindNode)

@@ -12,8 +12,10 @@ import (
 )
 
 func textFunctions() []*fn.Function {
-	text, index := need("text", fn.Text), need("index", fn.Integer)
-	from, to := or("from", fn.Integer, value.Int(0)), or("to", fn.Integer, value.Int(-1))
+	text := need("text", fn.Text)
+	index := need("index", fn.Integer)
+	from := or("from", fn.Integer, value.Int(0))
+	to := or("to", fn.Integer, value.Int(-1))
 	return []*fn.Function{
 		define("apoc.text.join", "the texts with the delimiter between them; `null` as the word", fn.Text, joinTexts, need("texts", fn.List), need("delimiter", fn.Text)),
 		define("apoc.text.repeat", "the text, this many times", fn.Text, repeatText, text, need("count", fn.Integer)),
@@ -40,9 +42,11 @@ func joinTexts(c *fn.Context, args []value.Value) (value.Value, error) {
 			return value.Null, err
 		}
 		if i > 0 {
-			parts, size = append(parts, args[1].Str()), size+len(args[1].Str())
+			parts = append(parts, args[1].Str())
+			size += len(args[1].Str())
 		}
-		parts, size = append(parts, part), size+len(part)
+		parts = append(parts, part)
+		size += len(part)
 		if err := errors.Join(value.CheckText(size), c.Charge(len(part)+len(args[1].Str())+2*textBytes)); err != nil {
 			return value.Null, err
 		}
@@ -111,7 +115,10 @@ func eachIndex(c *fn.Context, args []value.Value, whole bool, visit func(at int6
 	if args[1].IsNull() {
 		return nil
 	}
-	text, lookup, from, to := args[0].Str(), args[1].Str(), max(args[2].Int(), 0), args[3].Int()
+	text := args[0].Str()
+	lookup := args[1].Str()
+	from := max(args[2].Int(), 0)
+	to := args[3].Int()
 	if to < 0 {
 		to = int64(len(text))
 	}
@@ -132,7 +139,8 @@ func eachIndex(c *fn.Context, args []value.Value, whole bool, visit func(at int6
 			return nil
 		}
 		_, width := utf8.DecodeRuneInString(text[found:])
-		text, at = text[found+width:], at+1
+		text = text[found+width:]
+		at++
 	}
 	return nil
 }
@@ -147,7 +155,8 @@ func indexOfText(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func indexesOfText(c *fn.Context, args []value.Value) (value.Value, error) {
-	out, stopped := items{context: c}, error(nil)
+	out := items{context: c}
+	stopped := error(nil)
 	err := eachIndex(c, args, false, func(at int64) bool {
 		stopped = out.add(value.Int(at))
 		return stopped == nil
@@ -156,7 +165,8 @@ func indexesOfText(c *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func charAt(_ *fn.Context, args []value.Value) (value.Value, error) {
-	text, at := args[0].Str(), args[1].Int()
+	text := args[0].Str()
+	at := args[1].Int()
 	if at < 0 || at >= int64(len(text)) {
 		return value.Null, nil
 	}
@@ -178,7 +188,8 @@ func character(_ *fn.Context, args []value.Value) (value.Value, error) {
 }
 
 func randomText(c *fn.Context, args []value.Value) (value.Value, error) {
-	valid, length := []rune(args[1].Str()[:min(len(args[1].Str()), maxPattern)]), args[0].Int()
+	valid := []rune(args[1].Str()[:min(len(args[1].Str()), maxPattern)])
+	length := args[0].Int()
 	var ranges [][2]rune
 	for i := 0; i < len(valid); i++ {
 		last := valid[i]
@@ -196,7 +207,8 @@ func randomText(c *fn.Context, args []value.Value) (value.Value, error) {
 	if length > maxItems {
 		return value.Null, invalid("a random text can have at most %d characters", maxItems)
 	}
-	count, ends := 0, make([]int, len(ranges))
+	count := 0
+	ends := make([]int, len(ranges))
 	for i, r := range ranges {
 		count += int(r[1]-r[0]) + 1
 		ends[i] = count

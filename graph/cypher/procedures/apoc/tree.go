@@ -135,7 +135,8 @@ func (t *tree) add(p *value.Path) error {
 		}
 		t.newest[id] = &leaf{node: id}
 		if i > 0 {
-			t.linked[from], from.from.next = true, append(from.from.next, link{from.relationship, t.newest[id]})
+			t.linked[from] = true
+			from.from.next = append(from.from.next, link{from.relationship, t.newest[id]})
 		}
 	}
 	return nil
@@ -162,7 +163,9 @@ func (t *tree) addDirected(p *value.Path) error {
 			return err
 		}
 		to := &leaf{node: r.End}
-		t.linked[from], from.from.next, t.newest[r.End] = true, append(from.from.next, link{id, to}), cmp.Or(t.newest[r.End], to)
+		t.linked[from] = true
+		from.from.next = append(from.from.next, link{id, to})
+		t.newest[r.End] = cmp.Or(t.newest[r.End], to)
 	}
 	return nil
 }

@@ -45,7 +45,8 @@ func parseXML(c *fn.Context, args []value.Value) (value.Value, error) {
 	s := settings{m: args[2].Map()}
 	strict := s.flag("failOnError", true)
 	path, err := parseXPath(c, args[1].Str())
-	if err = cmp.Or(s.err, err); err != nil {
+	err = cmp.Or(s.err, err)
+	if err != nil {
 		return value.Null, err
 	}
 	all, err := readXML(c, args[0].Str())
@@ -73,7 +74,9 @@ func readXML(c *fn.Context, text string) ([]*element, error) {
 	d := xml.NewDecoder(&chargingReader{context: c, from: strings.NewReader(strings.TrimPrefix(text, "\ufeff")), perByte: xmlBytes})
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it is decoded already
 	document := &element{}
-	all, open, depth := []*element{document}, document, 0
+	all := []*element{document}
+	open := document
+	depth := 0
 	for {
 		token, err := d.RawToken()
 		switch {
@@ -87,7 +90,8 @@ func readXML(c *fn.Context, text string) ([]*element, error) {
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			if depth++; depth > maxTreeDepth {
+			depth++
+			if depth > maxTreeDepth {
 				return nil, errors.New("its elements are nested too deeply")
 			}
 			if err := c.Charge(elementBytes); err != nil {
@@ -99,7 +103,9 @@ func readXML(c *fn.Context, text string) ([]*element, error) {
 			if open == document || t.Name != open.name {
 				return nil, errors.New("an end tag does not match: " + t.Name.Local)
 			}
-			open.last, open, depth = len(all)-1, open.parent, depth-1
+			open.last = len(all) - 1
+			open = open.parent
+			depth--
 		case xml.CharData:
 			if open == document && strings.TrimSpace(string(t)) != "" {
 				return nil, errors.New("it has text outside of its element")
@@ -124,7 +130,9 @@ func (e *element) addChild(tag xml.StartElement, order int) *element {
 
 // asMap returns the element with its descendants. Several pieces of text between children come after those.
 func (e *element) asMap(c *fn.Context, simple bool) (value.Value, error) {
-	out, children, pieces := entries{context: c}, items{context: c}, items{context: c}
+	out := entries{context: c}
+	children := items{context: c}
+	pieces := items{context: c}
 	err := out.set("_type", value.String(e.name.Local))
 	for i := 0; i < len(e.attributes) && err == nil; i++ {
 		a := e.attributes[i]

@@ -62,7 +62,8 @@ func parseXPath(c *fn.Context, path string) (steps []xpathStep, err error) {
 			test.text = m[4][1 : len(m[4])-1]
 		}
 		last := &steps[len(steps)-1]
-		last.tests, rest = append(last.tests, test), rest[len(m[0]):]
+		last.tests = append(last.tests, test)
+		rest = rest[len(m[0]):]
 	}
 	return steps, c.Charge(entryBytes * len(path))
 }
@@ -72,7 +73,8 @@ func firstMatch(c *fn.Context, all []*element, steps []xpathStep) (*element, err
 	if err := c.Charge(2 * len(all)); err != nil {
 		return nil, err
 	}
-	reached, next := make([]bool, len(all)), make([]bool, len(all))
+	reached := make([]bool, len(all))
+	next := make([]bool, len(all))
 	reached[0] = true
 	var chosen []*element
 	for _, step := range steps {

@@ -61,7 +61,8 @@ func Hold(g *graph.Graph, server fn.Server) (reason string, paused bool) {
 func Overdue(rule graph.ExpiryRule, now value.Instant, pause func() error) (count int64, err error) {
 	const pauseEvery = 1024
 	for range rule.Due(UnixMs(now)) {
-		if count++; count%pauseEvery == 0 {
+		count++
+		if count%pauseEvery == 0 {
 			if err := pause(); err != nil {
 				return 0, err
 			}

@@ -94,7 +94,8 @@ func readData(v value.Value) (data [6]value.Value, err error) {
 		if at < 0 {
 			return data, invalid("dataConfig of gds.graph.project does not support %.80q; it has %v. Other options belong in the fifth argument", key, dataKeys)
 		}
-		if data[at] = item; at%2 == 1 && !item.IsNull() && item.Kind() != value.KindMap {
+		data[at] = item
+		if at%2 == 1 && !item.IsNull() && item.Kind() != value.KindMap {
 			return data, invalid("%s must be a map, found %s", key, item.Kind())
 		}
 	}
@@ -122,7 +123,8 @@ func position[T any](b *rowProjector, what string, all *[]T, name value.Value, n
 	if err != nil {
 		return 0, err
 	}
-	*all, b.bytes = append(*all, create(text)), b.bytes+partBytes
+	*all = append(*all, create(text))
+	b.bytes += partBytes
 	return len(*all) - 1, nil
 }
 
@@ -133,7 +135,9 @@ func (b *rowProjector) addNode(what string, node, labels, properties value.Value
 		return u, err
 	}
 	u := uint32(len(b.ids))
-	b.numbers[id], b.ids, b.bytes = u, append(b.ids, id), b.bytes+collectedNodeBytes
+	b.numbers[id] = u
+	b.ids = append(b.ids, id)
+	b.bytes += collectedNodeBytes
 	names := itemsOf(labels)
 	if len(names) == 0 {
 		names = []value.Value{value.String(unnamed)}
@@ -167,7 +171,8 @@ func (b *rowProjector) setProperty(u uint32, key string, v value.Value) error {
 		return err
 	}
 	column := b.columns[at]
-	held, missing := column.held, int(u)-len(column.values)
+	held := column.held
+	missing := int(u) - len(column.values)
 	v, err = column.admit(v)
 	column.values = append(append(column.values, make([]value.Value, missing)...), v)
 	b.bytes += int64(missing+1)*collectedValueBytes + column.held - held
@@ -190,7 +195,9 @@ func (b *rowProjector) addEdge(source, target uint32, name, properties value.Val
 		}
 		t.values = make([][]float64, len(t.keys))
 	}
-	t.sources, t.targets, b.bytes = append(t.sources, source), append(t.targets, target), b.bytes+collectedEdgeBytes*int64(1+len(t.keys))
+	t.sources = append(t.sources, source)
+	t.targets = append(t.targets, target)
+	b.bytes += collectedEdgeBytes * int64(1+len(t.keys))
 	found := 0
 	for k := 0; k < len(t.keys) && err == nil; k++ {
 		weight := math.NaN()

@@ -71,7 +71,9 @@ func list(c *fn.Context, args []value.Value, yield func([]value.Value) error) er
 	if err != nil {
 		return err
 	}
-	all, columns, yielded := projections.All(), strings.Fields(listColumns), c.Yielded
+	all := projections.All()
+	columns := strings.Fields(listColumns)
+	yielded := c.Yielded
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if !args[0].IsNull() && args[0].Str() != name && args[0].Str() != "__NO_VALUE" { // the default in GDS's signature
 			continue
@@ -139,7 +141,8 @@ func database(c *fn.Context) string {
 
 // describe returns the yielded columns about a projection.
 func describe(c *fn.Context, name string, p *projection, columns []string, yielded []int) ([]value.Value, error) {
-	row, nodes := make([]value.Value, len(columns)), float64(len(p.ids))
+	row := make([]value.Value, len(columns))
+	nodes := float64(len(p.ids))
 	var err error
 	for k := 0; k < len(yielded) && err == nil; k++ {
 		switch v := &row[yielded[k]]; columns[yielded[k]] {
@@ -198,7 +201,8 @@ func (p *projection) schema(c *fn.Context, withOrientation bool) (value.Value, e
 		}
 		return mapOf(entries), c.Charge((2 + len(names)) * schemaEntryBytes)
 	}
-	nodes, relationships := map[string]value.Value{}, map[string]value.Value{}
+	nodes := map[string]value.Value{}
+	relationships := map[string]value.Value{}
 	var err error
 	for _, l := range p.labels {
 		if nodes[l.name], err = properties(l.properties, func(name string) string { return types[name] }); err != nil {

@@ -40,7 +40,8 @@ func ranks(rank rankFunc, damped bool) func(*fn.Context, *options, mode) func(*v
 		if damped {
 			settings.DampingFactor = o.number("dampingFactor", 0.85, 0, math.Nextafter(1, 0))
 		}
-		sources, scale := o.get("sourceNodes", fn.List|fn.Node|fn.Integer, value.List(nil)), readScaler(o)
+		sources := o.get("sourceNodes", fn.List|fn.Node|fn.Integer, value.List(nil))
+		scale := readScaler(o)
 		return func(v *view) (_ *outcome, err error) {
 			if settings.SourceNodes, err = v.nodesOf("sourceNodes", sources); err != nil {
 				return nil, err
@@ -63,7 +64,8 @@ func readScaler(outer *options) func(*runner, []float64) error {
 		given = mapOf(map[string]value.Value{"type": given})
 	}
 	o := newOptions("scaler", given)
-	names, offset := []string{"None", "MinMax", "Max", "Mean", "Log", "StdScore", "Center"}, 0.0
+	names := []string{"None", "MinMax", "Max", "Mean", "Log", "StdScore", "Center"}
+	offset := 0.0
 	name := names[o.choice("type", names...)]
 	if name == "Log" {
 		offset = o.number("offset", 0, math.Inf(-1), math.Inf(1))

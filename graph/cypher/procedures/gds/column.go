@@ -56,7 +56,8 @@ func (s *storedValues) admit(v value.Value) (value.Value, error) {
 		v = value.List(items)
 	}
 	if v.Kind() == value.KindList {
-		s.list, s.held = true, s.held+v.Spread()
+		s.list = true
+		s.held += v.Spread()
 	} else {
 		s.numbers = true
 	}

@@ -56,7 +56,8 @@ func readGrouping(o *options, m mode, kind, minSize string) grouping {
 	if minSize == "" {
 		return g
 	}
-	if g.seed = o.name("seedProperty"); g.seed != "" && g.consecutive {
+	g.seed = o.name("seedProperty")
+	if g.seed != "" && g.consecutive {
 		o.fail("seedProperty and consecutiveIds exclude each other")
 	}
 	if m == modeStream || m == modeWrite {
@@ -82,10 +83,12 @@ func countGroups(r *runner, ids []int64) (g groups, err error) {
 	return g, r.each(len(ids), recordUnits, func(u uint32) (err error) {
 		at, ok := known[ids[u]]
 		if !ok {
-			if at, err = int64(len(g.sizes)), r.Reserve(groupBytes); err != nil {
+			at, err = int64(len(g.sizes)), r.Reserve(groupBytes)
+			if err != nil {
 				return err
 			}
-			known[ids[u]], g.sizes = at, append(g.sizes, 0)
+			known[ids[u]] = at
+			g.sizes = append(g.sizes, 0)
 		}
 		g.positions[u] = at
 		g.sizes[at]++
@@ -124,9 +127,11 @@ func (g grouping) outcome(v *view, ids []int64) (*outcome, error) {
 }
 
 func weakComponents(_ *fn.Context, o *options, m mode) func(*view) (*outcome, error) {
-	g, settings := readGrouping(o, m, "component", "minComponentSize"), algorithm.WCCOptions{}
+	g := readGrouping(o, m, "component", "minComponentSize")
+	settings := algorithm.WCCOptions{}
 	settings.Threshold, _ = o.get("threshold", fn.Number, value.Float(0)).Number()
-	if settings.HasThreshold = settings.Threshold != 0; settings.HasThreshold && o.used["relationshipWeightProperty"].IsNull() {
+	settings.HasThreshold = settings.Threshold != 0
+	if settings.HasThreshold && o.used["relationshipWeightProperty"].IsNull() {
 		o.fail("threshold needs relationshipWeightProperty")
 	}
 	return func(v *view) (_ *outcome, err error) {
@@ -153,7 +158,8 @@ func strongComponents(_ *fn.Context, o *options, m mode) func(*view) (*outcome, 
 }
 
 func labelPropagation(_ *fn.Context, o *options, m mode) func(*view) (*outcome, error) {
-	g, weights := readGrouping(o, m, "community", "minCommunitySize"), o.name("nodeWeightProperty")
+	g := readGrouping(o, m, "community", "minCommunitySize")
+	weights := o.name("nodeWeightProperty")
 	settings := algorithm.LabelPropagationOptions{MaxIterations: o.count("maxIterations", 10, 1)}
 	return func(v *view) (_ *outcome, err error) {
 		if settings.Seeds, err = v.integers(g.seed); err != nil {
@@ -200,7 +206,8 @@ func (h hierarchy) run(find func(v *view, seeds []int64) (algorithm.HierarchyRes
 			return nil, err
 		}
 		out, err := h.outcome(v, result.Communities)
-		if out.nodes.streamed = []column{out.nodes.stored, nullColumn}; h.intermediate {
+		out.nodes.streamed = []column{out.nodes.stored, nullColumn}
+		if h.intermediate {
 			out.nodes.stored = levelColumn(result.Levels)
 			out.nodes.streamed[1] = out.nodes.stored
 		}
@@ -221,7 +228,8 @@ func levelColumn(levels [][]int64) column {
 }
 
 func louvain(_ *fn.Context, o *options, m mode) func(*view) (*outcome, error) {
-	h, iterations := readHierarchy(o, m), o.count("maxIterations", 10, 1)
+	h := readHierarchy(o, m)
+	iterations := o.count("maxIterations", 10, 1)
 	return h.run(func(v *view, seeds []int64) (algorithm.HierarchyResult, error) {
 		return algorithm.Louvain(v, v.graph, algorithm.LouvainOptions{
 			MaxLevels: h.maxLevels, MaxIterations: iterations, Tolerance: h.tolerance, Seeds: seeds, IncludeIntermediateCommunities: h.intermediate,

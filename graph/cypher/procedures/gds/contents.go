@@ -49,7 +49,8 @@ var contentProcedures = []*fn.Procedure{{
 // chosen returns the view for labels and types that are arguments; null stands for all.
 func chosen(c *fn.Context, name, labels, types value.Value, o *options) (*view, error) {
 	r := newRunner(c, o.threads("concurrency"))
-	names, errs := [2][]string{{everything}, {everything}}, [2]error{}
+	names := [2][]string{{everything}, {everything}}
+	errs := [2]error{}
 	for i, given := range []value.Value{labels, types} {
 		if !given.IsNull() {
 			names[i], errs[i] = namesOf([]string{"nodeLabels", "relationshipTypes"}[i], given)
@@ -125,7 +126,8 @@ func streamNodes(several bool) func(*fn.Context, []value.Value, func([]value.Val
 				labels = v.labelsOf(u)
 			}
 			for i := 0; i < len(properties) && err == nil; i++ {
-				if row = append(row[:0], v.id(u)); several {
+				row = append(row[:0], v.id(u))
+				if several {
 					row = append(row, value.String(properties[i].name))
 				}
 				row = append(row, properties[i].at(u), labels)
@@ -168,10 +170,12 @@ func streamRelationships(c *fn.Context, name value.Value, key string, types, con
 	}
 	var row []value.Value
 	for i := 0; i < len(all) && err == nil; i++ {
-		s, k := all[i], slices.Index(all[i].keys, key)
+		s := all[i]
+		k := slices.Index(all[i].keys, key)
 		err = v.each(len(v.ids), 1, func(u uint32) (err error) {
 			for at := s.graph.Offsets[u]; at < s.graph.Offsets[u+1] && err == nil; at++ {
-				if row = append(row[:0], v.id(u), v.id(s.graph.Targets[at]), value.String(s.name)); k >= 0 {
+				row = append(row[:0], v.id(u), v.id(s.graph.Targets[at]), value.String(s.name))
+				if k >= 0 {
 					row = append(row, value.Float(s.values[k][at]))
 				}
 				err = yield(row)

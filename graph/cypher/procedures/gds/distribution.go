@@ -59,11 +59,14 @@ func distributionOf[T int64 | float64](r *runner, n int, at func(uint32) T, perc
 type moments struct{ least, most, mean, deviation float64 }
 
 func momentsOf(r *runner, n int, at func(uint32) float64) (moments, error) {
-	m, squares := moments{least: math.Inf(1), most: math.Inf(-1)}, 0.0
+	m := moments{least: math.Inf(1), most: math.Inf(-1)}
+	squares := 0.0
 	err := r.each(n, 4, func(i uint32) error { // Welford, 1962
 		x := at(i)
 		step := x - m.mean
-		m.least, m.most, m.mean = min(m.least, x), max(m.most, x), m.mean+step/float64(i+1)
+		m.least = min(m.least, x)
+		m.most = max(m.most, x)
+		m.mean += step / float64(i+1)
 		squares += step * (x - m.mean)
 		return nil
 	})

@@ -35,7 +35,8 @@ func buildRows(r *runner, nodes int, into edgesInto, degree func(uint32) uint32,
 	}
 	total := 0
 	err = r.each(len(next), 1, func(u uint32) error {
-		if total += int(next[u]); total > math.MaxInt32 {
+		total += int(next[u])
+		if total > math.MaxInt32 {
 			return invalid("a type of a projection can have at most %d relationships", math.MaxInt32)
 		}
 		next[u] = uint32(total)
@@ -52,10 +53,13 @@ func buildRows(r *runner, nodes int, into edgesInto, degree func(uint32) uint32,
 	}
 	var target uint32
 	place := func(sources []uint32, given []uint64) {
-		free, targets, target := next[1:], g.Targets, target
+		free := next[1:]
+		targets := g.Targets
+		target := target
 		for i, source := range sources {
 			at := free[source]
-			if free[source], targets[at] = at+1, target; wantHandles {
+			free[source], targets[at] = at+1, target
+			if wantHandles {
 				handles[at] = given[i]
 			}
 		}
@@ -89,7 +93,8 @@ func (l *edgeList) rows(r *runner, nodes int, undirected bool) (g algorithm.Grap
 	}
 	err = r.each(len(l.sources), 2, func(back uint32) error {
 		i := uint32(len(l.sources)) - 1 - back
-		if next[2*i], first[l.targets[i]] = first[l.targets[i]], 2*i+1; undirected {
+		next[2*i], first[l.targets[i]] = first[l.targets[i]], 2*i+1
+		if undirected {
 			next[2*i+1], first[l.sources[i]] = first[l.sources[i]], 2*i+2
 		}
 		return nil
@@ -107,7 +112,8 @@ func (l *edgeList) rows(r *runner, nodes int, undirected bool) (g algorithm.Grap
 		}
 		return err
 	}, nil, len(l.values) > 0)
-	g.Undirected, values = undirected, make([][]float64, len(l.values))
+	g.Undirected = undirected
+	values = make([][]float64, len(l.values))
 	for k := 0; k < len(values) && err == nil; k++ {
 		if values[k], err = allocate[float64](r, len(handles)); err == nil {
 			err = r.each(len(handles), 4, func(at uint32) error {

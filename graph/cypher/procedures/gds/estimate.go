@@ -107,7 +107,8 @@ type estimate struct {
 }
 
 func (e estimate) row(c *fn.Context) []value.Value {
-	least, most := int64(min(e.least, 1<<62)), int64(min(e.most, 1<<62))
+	least := int64(min(e.least, 1<<62))
+	most := int64(min(e.most, 1<<62))
 	share := func(bytes int64) value.Value { // as in GDS a fraction despite its name, rounded up to a tenth
 		limit := math.Inf(1)
 		if b, ok := c.Budget.(interface{ MemoryLimit() int64 }); ok {

@@ -11,7 +11,8 @@ import (
 // filter is gds.graph.filter.
 func filter(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	o := newOptions("gds.graph.filter", args[4])
-	r, parameters := newRunner(c, o.threads("concurrency")), o.parameters()
+	r := newRunner(c, o.threads("concurrency"))
+	parameters := o.parameters()
 	began := r.nowMs()
 	name, nameErr := nameOf("graphName", args[0])
 	from, err := find(c, args[1])
@@ -20,7 +21,8 @@ func filter(c *fn.Context, args []value.Value, yield func([]value.Value) error) 
 	}
 	nodes, nodeErr := (&predicates{"nodeFilter", "n", parameters, from.hasLabel, from.nodeOperand}).compile(r, args[2])
 	edges, err := (&predicates{"relationshipFilter", "r", parameters, from.hasType, from.edgeOperand(r)}).compile(r, args[3])
-	if err = cmp.Or(nodeErr, err); err != nil {
+	err = cmp.Or(nodeErr, err)
+	if err != nil {
 		return err
 	}
 	o.used["nodeFilter"], o.used["relationshipFilter"] = args[2], args[3]
@@ -148,7 +150,8 @@ func (b *subgraph) addProperty(from property) error {
 	}
 	c := column{typeName: from.typeName, bytes: bytesOf(values), at: func(u uint32) value.Value { return values[u] }}
 	err = b.each(len(values), from.units(), func(u uint32) error {
-		if values[u] = from.at(b.kept[u]); values[u].Kind() != value.KindList {
+		values[u] = from.at(b.kept[u])
+		if values[u].Kind() != value.KindList {
 			return nil
 		}
 		c.bytes += values[u].Spread()

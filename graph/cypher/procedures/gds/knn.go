@@ -73,13 +73,15 @@ func (v *view) feature(p comparedProperty) (f algorithm.Feature, err error) {
 	if err != nil {
 		return f, err
 	}
-	scalar, sets := c.typeName == typeInteger || c.typeName == typeFloat, f.Metric < algorithm.Cosine
+	scalar := c.typeName == typeInteger || c.typeName == typeFloat
+	sets := f.Metric < algorithm.Cosine
 	err = v.each(len(v.ids), c.units(), func(u uint32) error {
 		x, size := c.at(v.outer(u)), 1
 		if x.Kind() == value.KindList {
 			size = x.Len()
 		}
-		if f.Offsets[u+1] = f.Offsets[u] + size; !scalar && x.IsNull() || !sets && size != f.Offsets[1] {
+		f.Offsets[u+1] = f.Offsets[u] + size
+		if !scalar && x.IsNull() || !sets && size != f.Offsets[1] {
 			return invalid("node %d lacks the property %q, or has another number of values than others: use nodeLabels, or a defaultValue", v.ids[u], p.name)
 		}
 		return nil

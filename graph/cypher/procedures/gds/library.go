@@ -21,7 +21,8 @@ func Procedures() []*fn.Procedure {
 	})
 	for _, p := range slices.Concat(catalogProcedures, contentProcedures) {
 		marked := *p
-		marked.Volatile, marked.Projections = true, true
+		marked.Volatile = true
+		marked.Projections = true
 		all = append(all, &marked)
 	}
 	for _, d := range slices.Concat(centralities, communities, searches, similarities) {
@@ -32,7 +33,9 @@ func Procedures() []*fn.Procedure {
 		for _, spelling := range deprecated {
 			if rest, ok := strings.CutPrefix(p.Name, spelling.now); ok {
 				twin := *p
-				twin.Name, twin.Description, twin.DeprecatedBy = spelling.old+rest, "the same as "+p.Name, p.Name
+				twin.Name = spelling.old + rest
+				twin.Description = "the same as " + p.Name
+				twin.DeprecatedBy = p.Name
 				all = append(all, &twin)
 			}
 		}
@@ -87,7 +90,9 @@ func Lookup(name string) (*fn.Function, bool) {
 }
 
 func function(f fn.Function, body fn.Body, params ...fn.Param) *fn.Function {
-	f.Params, f.MaxArgs, f.MinArgs = params, len(params), len(params)
+	f.Params = params
+	f.MaxArgs = len(params)
+	f.MinArgs = len(params)
 	return fn.New(f, body)
 }
 
@@ -136,7 +141,8 @@ func asNode(c *fn.Context, given value.Value) (value.Value, error) {
 }
 
 func asNodes(c *fn.Context, args []value.Value) (value.Value, error) {
-	r, ids := newRunner(c, 1), args[0].List()
+	r := newRunner(c, 1)
+	ids := args[0].List()
 	nodes, err := allocate[value.Value](r, len(ids))
 	if err != nil {
 		return value.Null, err

@@ -33,7 +33,9 @@ var similarityFunctions = []*fn.Function{
 type products struct{ ab, aa, bb float64 }
 
 func (p *products) add(a, b float64) {
-	p.ab, p.aa, p.bb = p.ab+float64(a*b), p.aa+float64(a*a), p.bb+float64(b*b)
+	p.ab += float64(a * b)
+	p.aa += float64(a * a)
+	p.bb += float64(b * b)
 }
 
 func (p *products) correlation() float64 { return p.ab / math.Sqrt(p.aa*p.bb) }
@@ -72,9 +74,12 @@ func ofVectors(name, description string, result func(*pairSums) float64) *fn.Fun
 		}
 		var sumA, sumB float64
 		err := cmp.Or(eachNumber(c, a, func(v value.Value) { sumA += coordinate(v) }), eachNumber(c, b, func(v value.Value) { sumB += coordinate(v) }))
-		s, meanA, meanB := pairSums{}, sumA/float64(a.Len()), sumB/float64(a.Len())
+		s := pairSums{}
+		meanA := sumA / float64(a.Len())
+		meanB := sumB / float64(a.Len())
 		for i := 0; i < a.Len() && err == nil; i++ {
-			x, y := coordinate(a.Item(i)), coordinate(b.Item(i))
+			x := coordinate(a.Item(i))
+			y := coordinate(b.Item(i))
 			s.plain.add(x, y)
 			s.centred.add(x-meanA, y-meanB)
 			s.squaredDistance += float64((x - y) * (x - y))
@@ -114,7 +119,8 @@ func ofItems(name, description string, result func(itemCounts) float64) *fn.Func
 			return value.Null, err
 		}
 		type occurrences struct{ inA, matched uint32 }
-		n, seen := itemCounts{}, map[numberKey]occurrences{}
+		n := itemCounts{}
+		seen := map[numberKey]occurrences{}
 		err := eachNumber(c, a, func(v value.Value) { n.a, seen[keyOf(v)] = n.a+1, occurrences{inA: seen[keyOf(v)].inA + 1} })
 		if err != nil {
 			return value.Null, err
@@ -122,7 +128,8 @@ func ofItems(name, description string, result func(itemCounts) float64) *fn.Func
 		err = eachNumber(c, b, func(v value.Value) {
 			n.b++
 			if o := seen[keyOf(v)]; o.matched < o.inA {
-				if n.common, seen[keyOf(v)] = n.common+1, (occurrences{o.inA, o.matched + 1}); o.matched == 0 {
+				n.common, seen[keyOf(v)] = n.common+1, (occurrences{o.inA, o.matched + 1})
+				if o.matched == 0 {
 					n.distinct++
 				}
 			}

@@ -110,7 +110,9 @@ type call struct {
 // prepare reads the options, and returns the view that they choose of a projection, and the function that runs the algorithm.
 func (k *call) prepare(r *runner, source func() (*projection, error)) (*view, func(*view) (*outcome, error), error) {
 	o := k.options
-	labels, types, weight := o.names("nodeLabels", everything), o.names("relationshipTypes", everything), ""
+	labels := o.names("nodeLabels", everything)
+	types := o.names("relationshipTypes", everything)
+	weight := ""
 	if k.weighted {
 		weight = o.name("relationshipWeightProperty")
 	}

@@ -158,7 +158,8 @@ func (b *nativeBuilder) addNodeProperty(label string, spec propertySpec) error {
 		if err != nil {
 			return err
 		}
-		at, b.columns = len(b.columns), append(b.columns, &storedValues{name: spec.name, values: values})
+		at = len(b.columns)
+		b.columns = append(b.columns, &storedValues{name: spec.name, values: values})
 	}
 	column, reader := b.columns[at], graph.NewNodeReader(b.g)
 	key, known := b.g.PropertyKey(spec.stored)
@@ -186,7 +187,9 @@ func (b *nativeBuilder) addType(spec partSpec) (err error) {
 	s := &relationships{name: spec.name}
 	var types []graph.Type
 	if t, known := b.g.Type(spec.stored); spec.stored != everything {
-		if types, s.storedType = []graph.Type{}, spec.stored; known {
+		types = []graph.Type{}
+		s.storedType = spec.stored
+		if known {
 			types = append(types, t)
 		}
 	}
@@ -211,7 +214,9 @@ func (b *nativeBuilder) addType(spec partSpec) (err error) {
 		if err != nil {
 			return err
 		}
-		s.keys, s.storedKeys, s.values = append(s.keys, p.name), append(s.storedKeys, p.stored), append(s.values, values)
+		s.keys = append(s.keys, p.name)
+		s.storedKeys = append(s.storedKeys, p.stored)
+		s.values = append(s.values, values)
 	}
 	b.p.relationships = append(b.p.relationships, s)
 	return nil

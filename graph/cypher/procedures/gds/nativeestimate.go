@@ -22,25 +22,32 @@ const (
 // keeps and what making it takes. It assumes that both ends of every relationship are projected, and that none are parallel.
 func estimateNative(c *fn.Context, args []value.Value, yield func([]value.Value) error) error {
 	o := newOptions("gds.graph.project.estimate", args[2])
-	assumedNodes, assumedEdges := o.integer("nodeCount", -1, -1, maxAssumed), o.integer("relationshipCount", -1, -1, maxAssumed)
+	assumedNodes := o.integer("nodeCount", -1, -1, maxAssumed)
+	assumedEdges := o.integer("relationshipCount", -1, -1, maxAssumed)
 	spec, err := readNativeSpec(c, args[0], args[1], o)
 	if err != nil {
 		return err
 	}
-	b, assumed := newNativeBuilder(newRunner(c, 1), spec), max(assumedNodes, assumedEdges) >= 0
+	b := newNativeBuilder(newRunner(c, 1), spec)
+	assumed := max(assumedNodes, assumedEdges) >= 0
 	if err := b.checkNames(); err != nil && !assumed {
 		return err
 	}
-	e, columns := estimate{name: "graph projection", least: float64(b.p.Bytes())}, map[string]bool{}
+	e := estimate{name: "graph projection", least: float64(b.p.Bytes())}
+	columns := map[string]bool{}
 	for _, l := range spec.labels {
 		count := b.labelCount(l.stored)
-		if e.nodes = min(e.nodes+count, b.labelCount(everything)); assumed {
-			e.nodes, count = max(assumedNodes, 0), max(assumedNodes, 0)/int64(len(spec.labels))
+		e.nodes = min(e.nodes+count, b.labelCount(everything))
+		if assumed {
+			e.nodes = max(assumedNodes, 0)
+			count = max(assumedNodes, 0) / int64(len(spec.labels))
 		}
 		e.most += float64(count)*collectingNodeBytes + float64(1+len(l.properties))*specBytes
 		for _, p := range l.properties {
 			bytes, err := b.meanListBytes(l.stored, p)
-			if columns[p.name], e.least = true, e.least+float64(count)*bytes; err != nil {
+			columns[p.name] = true
+			e.least += float64(count) * bytes
+			if err != nil {
 				return err
 			}
 		}
@@ -63,10 +70,13 @@ func (e *estimate) addType(t partSpec, count int64) {
 	if t.orientation == algorithm.OrientationUndirected {
 		count *= 2
 	}
-	nodes, edges, properties := float64(e.nodes), float64(count), float64(len(t.properties))
+	nodes := float64(e.nodes)
+	edges := float64(count)
+	properties := float64(len(t.properties))
 	e.edges += count
 	e.least += partBytes + 4*(nodes+edges) + properties*(partBytes+8*edges)
-	if e.most += (1+properties)*specBytes + min(properties, 1)*8*edges; t.merges {
+	e.most += (1+properties)*specBytes + min(properties, 1)*8*edges
+	if t.merges {
 		e.most += 4*nodes + 8*edges
 	}
 }
@@ -94,7 +104,9 @@ func (b *nativeBuilder) typeCount(stored string) int64 {
 // meanListBytes returns the memory that a property's list takes for a node, from the first nodes of a label.
 func (b *nativeBuilder) meanListBytes(label string, spec propertySpec) (float64, error) {
 	key, known := b.g.PropertyKey(spec.stored)
-	bytes, reader, seen := int64(0), graph.NewNodeReader(b.g), 0
+	bytes := int64(0)
+	reader := graph.NewNodeReader(b.g)
+	seen := 0
 	err := b.eachNode(label, func(id graph.NodeID) error {
 		v := value.Null
 		if known {
@@ -109,7 +121,8 @@ func (b *nativeBuilder) meanListBytes(label string, spec propertySpec) (float64,
 		case value.KindVector:
 			bytes += int64(v.Vector().Len()+1) * valueBytes
 		}
-		if seen++; seen == sampledNodes {
+		seen++
+		if seen == sampledNodes {
 			return errEstimated
 		}
 		return b.Step(recordUnits + int(v.Spread()/valueBytes))

@@ -54,7 +54,8 @@ type nativeSpec struct {
 func readNativeSpec(c *fn.Context, nodes, relationships value.Value, o *options) (*nativeSpec, error) {
 	o.threads("readConcurrency")
 	s := &nativeSpec{validate: o.flag("validateRelationships"), shown: o.used}
-	ofNodes, ofRelationships := o.get("nodeProperties", fn.Any, value.Null), o.get("relationshipProperties", fn.Any, value.Null)
+	ofNodes := o.get("nodeProperties", fn.Any, value.Null)
+	ofRelationships := o.get("relationshipProperties", fn.Any, value.Null)
 	if err := o.check(); err != nil {
 		return nil, err
 	}
@@ -111,8 +112,10 @@ func eachEntry(c *fn.Context, what, short string, v value.Value, visit func(name
 func readParts(c *fn.Context, what, kind string, v, common value.Value) (parts []partSpec, _ value.Value, err error) {
 	shown := map[string]value.Value{}
 	err = eachEntry(c, what, kind, v, func(name string, o *options) error {
-		part, otherwise := partSpec{name: name, stored: cmp.Or(o.name(kind), name)}, aggregateDefault
-		if o.used[kind] = value.String(part.stored); name == everything {
+		part := partSpec{name: name, stored: cmp.Or(o.name(kind), name)}
+		otherwise := aggregateDefault
+		o.used[kind] = value.String(part.stored)
+		if name == everything {
 			part.name = unnamed
 		}
 		if kind == "type" {
@@ -143,9 +146,12 @@ func readParts(c *fn.Context, what, kind string, v, common value.Value) (parts [
 }
 
 func readProperty(name string, o *options, ofRelationships bool) propertySpec {
-	p, types := propertySpec{name: name, stored: cmp.Or(o.name("property"), name)}, fn.Number|fn.List
-	if o.used["property"] = value.String(p.stored); ofRelationships {
-		p.aggregation, types = aggregation(o.choice("aggregation", aggregations...)), fn.Number
+	p := propertySpec{name: name, stored: cmp.Or(o.name("property"), name)}
+	types := fn.Number | fn.List
+	o.used["property"] = value.String(p.stored)
+	if ofRelationships {
+		p.aggregation = aggregation(o.choice("aggregation", aggregations...))
+		types = fn.Number
 	}
 	p.otherwise = o.get("defaultValue", types, value.Null)
 	return p
@@ -157,7 +163,8 @@ func (p *partSpec) settleMerging(ofType aggregation) error {
 		if i > 0 && p.merges != (one.aggregation > aggregateNone) {
 			return invalid("either all properties of %s have an aggregation, or none", p.name)
 		}
-		if p.merges = one.aggregation > aggregateNone; one.stored == everything && one.aggregation != aggregateCount {
+		p.merges = one.aggregation > aggregateNone
+		if one.stored == everything && one.aggregation != aggregateCount {
 			return invalid("the property '*' needs the aggregation COUNT")
 		}
 	}

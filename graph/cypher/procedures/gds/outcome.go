@@ -97,8 +97,10 @@ type pairs struct {
 // relationships returns the pairs as a type of the view's projection.
 func (p *pairs) relationships(v *view, name, key string) (*relationships, error) {
 	s := &relationships{name: name, storedType: name}
-	if key = cmp.Or(key, p.key); key != "" {
-		s.keys, s.storedKeys = []string{key}, []string{key}
+	key = cmp.Or(key, p.key)
+	if key != "" {
+		s.keys = []string{key}
+		s.storedKeys = []string{key}
 	}
 	edges := edgeList{values: make([][]float64, len(s.keys))}
 	err := v.each(p.count, 8, func(i uint32) error {
@@ -143,7 +145,8 @@ type writer struct {
 
 func (w *writer) add(row ...value.Value) error {
 	w.rows = append(w.rows, value.List(row))
-	if w.bytes += 4*valueBytes + w.rows[len(w.rows)-1].Spread(); w.bytes < batchBytes {
+	w.bytes += 4*valueBytes + w.rows[len(w.rows)-1].Spread()
+	if w.bytes < batchBytes {
 		return nil
 	}
 	return w.flush()
@@ -157,7 +160,10 @@ func (w *writer) flush() error {
 		return invalid("gds cannot write in a query that reads the schema")
 	}
 	parameters := value.NewMap([]string{"name", "rows"}, []value.Value{value.String(w.name), value.List(w.rows)})
-	w.written, w.charged, w.bytes, w.rows = w.written+len(w.rows), max(w.charged, w.bytes), 0, nil
+	w.written += len(w.rows)
+	w.charged = max(w.charged, w.bytes)
+	w.bytes = 0
+	w.rows = nil
 	return w.Queries.Run(w.text, parameters, func([]string, []value.Value) error { return nil })
 }
 

@@ -43,7 +43,8 @@ func requiredNode(o *options, key string) value.Value {
 }
 
 func dijkstra(o *options) search {
-	one, several := o.get("targetNode", aNode, value.Null), o.get("targetNodes", someIDs, value.Null)
+	one := o.get("targetNode", aNode, value.Null)
+	several := o.get("targetNodes", someIDs, value.Null)
 	if one.IsNull() == (len(itemsOf(several)) == 0) {
 		o.fail("%s needs either targetNode or targetNodes", o.of)
 	}
@@ -60,7 +61,9 @@ func dijkstra(o *options) search {
 }
 
 func aStar(o *options) search {
-	target, latitude, longitude := requiredNode(o, "targetNode"), o.requiredName("latitudeProperty"), o.requiredName("longitudeProperty")
+	target := requiredNode(o, "targetNode")
+	latitude := o.requiredName("latitudeProperty")
+	longitude := o.requiredName("longitudeProperty")
 	return func(v *view, source uint32, visit func(algorithm.Path) error) error {
 		settings := algorithm.AStarOptions{Source: source}
 		var errs [3]error
@@ -75,7 +78,8 @@ func aStar(o *options) search {
 }
 
 func yen(o *options) search {
-	given, k := requiredNode(o, "targetNode"), o.count("k", 1, 1)
+	given := requiredNode(o, "targetNode")
+	k := o.count("k", 1, 1)
 	return func(v *view, source uint32, visit func(algorithm.Path) error) error {
 		target, err := v.node("targetNode", given)
 		if err != nil {
@@ -89,16 +93,20 @@ func yen(o *options) search {
 func pathSearch(name, description string, configure func(*options) search) *definition {
 	d := &definition{name: name, description: description, streamed: pathColumns, written: searchColumns, product: fixedRelationships, weighted: true}
 	d.configure = func(c *fn.Context, o *options, m mode) func(*view) (*outcome, error) {
-		given, find, rows := requiredNode(o, "sourceNode"), configure(o), pathRows{ids: c.Yields(4), costs: c.Yields(5), path: c.Yields(6)}
+		given := requiredNode(o, "sourceNode")
+		find := configure(o)
+		rows := pathRows{ids: c.Yields(4), costs: c.Yields(5), path: c.Yields(6)}
 		if m != modeStream {
 			rows = pathRows{ids: m == modeWrite && o.flag("writeNodeIds"), costs: m == modeWrite && o.flag("writeCosts")}
 		}
 		return func(v *view) (*outcome, error) {
 			source, err := v.node("sourceNode", given)
-			if rows.view = v; err != nil {
+			rows.view = v
+			if err != nil {
 				return nil, err
 			}
-			if v.growth = float64(len(v.ids)) * pairBytes; m != modeStream && (rows.ids || rows.costs) {
+			v.growth = float64(len(v.ids)) * pairBytes
+			if m != modeStream && (rows.ids || rows.costs) {
 				v.growth += float64(len(v.ids)) * pathBytes(v)
 			}
 			each := func(visit func(algorithm.Path) error) error { return find(v, source, visit) }
@@ -119,7 +127,8 @@ type pathRows struct {
 }
 
 func (p *pathRows) stream(each func(func(algorithm.Path) error) error, yield func([]value.Value) error) error {
-	row, index := make([]value.Value, 7), 0
+	row := make([]value.Value, 7)
+	index := 0
 	return each(func(path algorithm.Path) (err error) {
 		last := len(path.Nodes) - 1
 		if last > p.longest && (p.ids || p.costs || p.path) {
@@ -128,8 +137,12 @@ func (p *pathRows) stream(each func(func(algorithm.Path) error) error, yield fun
 			}
 			p.longest = last
 		}
-		row[0], row[1], row[2], row[3] = integer(index), p.id(path.Nodes[0]), p.id(path.Nodes[last]), value.Float(path.Costs[last])
-		if index++; p.ids {
+		row[0] = integer(index)
+		row[1] = p.id(path.Nodes[0])
+		row[2] = p.id(path.Nodes[last])
+		row[3] = value.Float(path.Costs[last])
+		index++
+		if p.ids {
 			row[4] = listOf(path.Nodes, p.id)
 		}
 		if p.costs {
@@ -176,13 +189,15 @@ func (p *pathRows) collect(each func(func(algorithm.Path) error) error) (*outcom
 func (v *view) storedPath(path algorithm.Path) (value.Value, error) {
 	stored := &value.Path{Nodes: make([]value.NodeID, len(path.Nodes)), Relationships: make([]value.RelationshipID, len(path.Edges))}
 	for i, u := range path.Nodes {
-		if stored.Nodes[i] = graph.NodeID(v.ids[u]); !v.exists(u) {
+		stored.Nodes[i] = graph.NodeID(v.ids[u])
+		if !v.exists(u) {
 			return value.Null, nil
 		}
 	}
 	for i, edge := range path.Edges {
 		id, found, err := v.storedStep(stored.Nodes[i], stored.Nodes[i+1], edge)
-		if stored.Relationships[i] = id; !found || err != nil {
+		stored.Relationships[i] = id
+		if !found || err != nil {
 			return value.Null, err
 		}
 	}
@@ -191,7 +206,9 @@ func (v *view) storedPath(path algorithm.Path) (value.Value, error) {
 
 // storedStep finds the relationship of a projected type that an edge most likely is: one with its weight, and then with its direction.
 func (v *view) storedStep(from, to graph.NodeID, edge uint32) (best graph.RelationshipID, found bool, err error) {
-	near, far, bestScore := from, to, 0
+	near := from
+	far := to
+	bestScore := 0
 	if v.Graph.Degree(to, graph.Both, nil) < v.Graph.Degree(from, graph.Both, nil) {
 		near, far = to, from
 	}
@@ -211,7 +228,8 @@ func (v *view) storedStep(from, to graph.NodeID, edge uint32) (best graph.Relati
 				}
 			}
 			if score > bestScore {
-				best, bestScore = e.Relationship(), score
+				best = e.Relationship()
+				bestScore = score
 			}
 		}
 	}
@@ -219,7 +237,8 @@ func (v *view) storedStep(from, to graph.NodeID, edge uint32) (best graph.Relati
 }
 
 func breadthFirst(c *fn.Context, o *options, m mode) func(*view) (*outcome, error) {
-	source, targets := requiredNode(o, "sourceNode"), o.get("targetNodes", someIDs, value.List(nil))
+	source := requiredNode(o, "sourceNode")
+	targets := o.get("targetNodes", someIDs, value.List(nil))
 	settings := algorithm.BFSOptions{MaxDepth: int(o.integer("maxDepth", -1, -1, math.MaxInt))}
 	if m == modeStream && c.Yields(2) && !c.Yields(1) {
 		o.keep(errNoPath)

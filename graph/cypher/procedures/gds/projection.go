@@ -107,7 +107,9 @@ func named[T, Part any](kind string, all []T, nameOf func(T) string, name string
 // copyAt returns a projection to add to.
 func (p *projection) copyAt(now value.Instant) *projection {
 	next := *p
-	next.labels, next.properties, next.relationships = slices.Clone(p.labels), slices.Clip(p.properties), slices.Clip(p.relationships)
+	next.labels = slices.Clone(p.labels)
+	next.properties = slices.Clip(p.properties)
+	next.relationships = slices.Clip(p.relationships)
 	next.modified = now
 	return &next
 }
@@ -160,7 +162,9 @@ func add(c *fn.Context, name string, p *projection) error {
 		return err
 	}
 	p.configuration = p.configuration.Detach()
-	p.created, p.modified, p.origin = c.Clock.Statement, c.Clock.Statement, new(byte)
+	p.created = c.Clock.Statement
+	p.modified = c.Clock.Statement
+	p.origin = new(byte)
 	return c.Projections.Update(name, func(current fn.Projection) (fn.Projection, error) {
 		if current != nil {
 			return nil, taken(name)
@@ -189,7 +193,8 @@ type numbering struct {
 const maxSparseness = 16
 
 func newNumbering(r *runner, ids []uint64) (n numbering, err error) {
-	if n.ids = ids; len(ids) == 0 || ids[len(ids)-1]-ids[0] >= maxSparseness*uint64(len(ids)) {
+	n.ids = ids
+	if len(ids) == 0 || ids[len(ids)-1]-ids[0] >= maxSparseness*uint64(len(ids)) {
 		return n, nil
 	}
 	if n.dense, err = allocate[uint32](r, int(ids[len(ids)-1]-ids[0]+1)); err != nil {
@@ -214,7 +219,8 @@ func (n *numbering) keep(ids []uint64, numbers *[graph.MaxRun]uint32, handles *[
 		if number == 0 {
 			continue
 		}
-		if numbers[kept] = number - 1; handles != nil {
+		numbers[kept] = number - 1
+		if handles != nil {
 			handles[kept] = handles[i]
 		}
 		kept++

@@ -76,7 +76,8 @@ func (b *queryProjector) read(what string, text value.Value, reserved []string, 
 		return invalid("%s is null, or no query can run here", what)
 	}
 	b.options.used[what] = text
-	before, fields := b.bytes, make([]value.Value, len(reserved))
+	before := b.bytes
+	fields := make([]value.Value, len(reserved))
 	err := queries.RunWith(text.Str(), b.parameters, nil, func(columns []string, row []value.Value) error {
 		for _, name := range reserved[:len(reserved)-1] {
 			if !slices.Contains(columns, name) {
@@ -116,7 +117,8 @@ func (b *queryProjector) relationship(fields []value.Value, properties value.Val
 		if err == nil && !projected && b.validate {
 			err = invalid("%s has the node %d, which nodeQuery does not return; validateRelationships: false leaves such relationships out", what, id)
 		}
-		if ends[i] = u; err != nil || !projected {
+		ends[i] = u
+		if err != nil || !projected {
 			return err
 		}
 	}

@@ -31,7 +31,8 @@ type worker struct {
 
 // Step implements algorithm.Worker.
 func (w *worker) Step(units int) error {
-	if w.pending += units; w.pending < checkpointEvery {
+	w.pending += units
+	if w.pending < checkpointEvery {
 		return nil
 	}
 	w.pending = 0
@@ -51,14 +52,17 @@ func newRunner(c *fn.Context, concurrency int) *runner {
 	r := &runner{Context: c, workers: 1}
 	r.checkpoint = func() error { return c.Charge(0) }
 	if s, ok := c.Budget.(fn.Scheduler); ok {
-		r.scheduler, r.checkpoint, r.workers = s, s.Checkpoint, min(concurrency, s.Processors())
+		r.scheduler = s
+		r.checkpoint = s.Checkpoint
+		r.workers = min(concurrency, s.Processors())
 	}
 	return r
 }
 
 // Reserve implements algorithm.Runner.
 func (r *runner) Reserve(bytes int64) error {
-	if r.reserved += min(bytes, maxReserved); r.Budget != nil {
+	r.reserved += min(bytes, maxReserved)
+	if r.Budget != nil {
 		if err := r.Budget.Charge(min(bytes, maxReserved)); err != nil {
 			return err
 		}
@@ -201,7 +205,8 @@ func sorted[T cmp.Ordered](r *runner, list []T) ([]T, error) {
 	merged, err := allocate[T](r, len(list))
 	for width := run; width < len(list) && err == nil; width *= 2 {
 		for from := 0; from < len(list) && err == nil; from += 2 * width {
-			middle, end := min(from+width, len(list)), min(from+2*width, len(list))
+			middle := min(from+width, len(list))
+			end := min(from+2*width, len(list))
 			for at, a, b := from, from, middle; at < end && err == nil; at++ {
 				if b == end || a < middle && !cmp.Less(list[b], list[a]) {
 					merged[at], a = list[a], a+1

@@ -53,7 +53,8 @@ func declareColumns(p *fn.Procedure) {
 func procedureSignature(p *fn.Procedure) string {
 	columns := make([]string, len(p.Columns))
 	for i, name := range p.Columns {
-		if columns[i] = name + " :: " + p.Yields[i].Declared(); listItems[name] != "" {
+		columns[i] = name + " :: " + p.Yields[i].Declared()
+		if listItems[name] != "" {
 			columns[i] += "<" + listItems[name] + ">"
 		}
 	}
@@ -64,7 +65,8 @@ func procedureSignature(p *fn.Procedure) string {
 func signature(name string, params []fn.Param, optional int) string {
 	list := make([]string, len(params))
 	for i, p := range params {
-		switch list[i] = p.Name; {
+		list[i] = p.Name
+		switch {
 		case i < len(params)-optional:
 		case p.Types == fn.Map:
 			list[i] += " = {}"

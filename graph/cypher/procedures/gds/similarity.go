@@ -91,7 +91,8 @@ func fastRP(c *fn.Context, o *options, _ mode) func(*view) (*outcome, error) {
 	weights := o.get("iterationWeights", fn.List, listOf([]float64{0, 1, 1}, value.Float)).List()
 	for _, item := range weights[:min(len(weights), maxNames)] {
 		weight, ok := item.Number()
-		if settings.IterationWeights = append(settings.IterationWeights, weight); !ok || math.IsNaN(weight-weight) || len(weights) > maxNames {
+		settings.IterationWeights = append(settings.IterationWeights, weight)
+		if !ok || math.IsNaN(weight-weight) || len(weights) > maxNames {
 			o.fail("iterationWeights must have at most %d finite numbers", maxNames)
 		}
 	}
@@ -119,7 +120,8 @@ func fastRP(c *fn.Context, o *options, _ mode) func(*view) (*outcome, error) {
 
 // features returns the numbers of some properties for each node in turn, and how many each node has.
 func (v *view) features(names []string) (all []float32, dimension int, err error) {
-	columns, widths := make([]column, len(names)), make([]int, len(names))
+	columns := make([]column, len(names))
+	widths := make([]int, len(names))
 	for k, name := range names {
 		if columns[k], err = v.of.property(name); err != nil {
 			return nil, 0, err
@@ -141,7 +143,8 @@ func (v *view) features(names []string) (all []float32, dimension int, err error
 			}
 			for _, item := range items {
 				x, _ := item.Number()
-				all[filled], filled = float32(x), filled+1
+				all[filled] = float32(x)
+				filled++
 			}
 		}
 		return nil

@@ -9,9 +9,11 @@ import (
 
 // systemProcedures are those by which GDS's clients find out what the server has. They tell nothing of its machine.
 func systemProcedures() []*fn.Procedure {
-	no, empty := value.Bool(false), value.String("")
+	no := value.Bool(false)
+	empty := value.String("")
 	progress := facts("gds.listProgress", "no rows: SHOW TRANSACTIONS lists what is running", "username jobId taskName progress progressBar status timeStarted elapsedTime")
-	progress.Params, progress.Optional = []fn.Param{{Name: "jobId", Types: fn.Text}, {Name: "showCompleted", Types: fn.Boolean}}, 2
+	progress.Params = []fn.Param{{Name: "jobId", Types: fn.Text}, {Name: "showCompleted", Types: fn.Boolean}}
+	progress.Optional = 2
 	progress.Call = func(_ *fn.Context, args []value.Value, _ func([]value.Value) error) error {
 		if args[0].IsNull() || args[0].Str() == "" {
 			return nil
@@ -47,6 +49,7 @@ func facts(name, description, columns string, rows ...[]value.Value) *fn.Procedu
 
 // selecting gives a listing the optional argument that names one of its rows.
 func selecting(param string, p *fn.Procedure) *fn.Procedure {
-	p.Params, p.Optional = []fn.Param{{Name: param, Types: fn.Text}}, 1
+	p.Params = []fn.Param{{Name: param, Types: fn.Text}}
+	p.Optional = 1
 	return p
 }

@@ -66,7 +66,9 @@ func (v *view) chooseNodes(labels []string) error {
 			return err
 		}
 	}
-	v.labels, v.ids, v.nodes = labels, nil, []uint32{}
+	v.labels = labels
+	v.ids = nil
+	v.nodes = []uint32{}
 	return v.each(len(v.of.ids), 2, func(u uint32) (err error) {
 		if chosen.has(u) {
 			if err = grow(v.runner, &v.nodes, u); err == nil {
@@ -88,9 +90,11 @@ func (v *view) outer(u uint32) uint32 {
 // connect gives the view its graph. One type with all nodes needs no copy.
 func (v *view) connect(weight string) error {
 	v.weight = weight
-	weights, undirected := make([][]float64, len(v.types)), true
+	weights := make([][]float64, len(v.types))
+	undirected := true
 	for i, s := range v.types {
-		if undirected = undirected && s.graph.Undirected; weight == "" {
+		undirected = undirected && s.graph.Undirected
+		if weight == "" {
 			continue
 		}
 		at := slices.Index(s.keys, weight)
@@ -109,7 +113,8 @@ func (v *view) connect(weight string) error {
 		return err
 	}
 	g, values, err := edges.rows(v.runner, len(v.ids), false)
-	if g.Undirected, v.graph = undirected, &g; err == nil && weight != "" {
+	g.Undirected, v.graph = undirected, &g
+	if err == nil && weight != "" {
 		g.Weights = values[0]
 	}
 	return err

@@ -29,7 +29,8 @@ func privilegesOf(s *ast.Privilege) (privileges []graph.Privilege, err error) {
 	bytes := 0 // less than their record takes
 	for _, p.Name = range textsOrAll(s.Labels) {
 		for _, p.Property = range textsOrAll(s.Properties) {
-			if bytes += 1 + len(p.Name) + len(p.Property) + conditionBytes; bytes > graph.MaxRoleBytes {
+			bytes += 1 + len(p.Name) + len(p.Property) + conditionBytes
+			if bytes > graph.MaxRoleBytes {
 				return nil, &graph.LimitError{Limit: graph.LimitRoleBytes, Max: graph.MaxRoleBytes, Found: uint64(bytes)}
 			}
 			privileges = append(privileges, p)

@@ -54,7 +54,8 @@ func Import(c *fn.Context, d *graph.Draft, name string, commands []value.Value) 
 
 // roleOf returns the paused role that some commands describe.
 func roleOf(c *fn.Context, name string, commands []value.Value) (graph.Role, error) {
-	role, bytes := graph.Role{Name: name, Paused: true}, 0
+	role := graph.Role{Name: name, Paused: true}
+	bytes := 0
 	var all []graph.Privilege
 	for i, command := range commands {
 		invalid := func() error {
@@ -63,7 +64,8 @@ func roleOf(c *fn.Context, name string, commands []value.Value) (graph.Role, err
 		if command.Kind() != value.KindString {
 			return role, invalid()
 		}
-		if bytes += len(command.Str()); bytes > maxImportBytes || len(all) > graph.MaxRoleBytes {
+		bytes += len(command.Str())
+		if bytes > maxImportBytes || len(all) > graph.MaxRoleBytes {
 			return role, &graph.LimitError{Limit: graph.LimitRoleBytes, Max: graph.MaxRoleBytes, Found: uint64(max(bytes, len(all)))}
 		}
 		query, err := parse.Parse(command.Str())
