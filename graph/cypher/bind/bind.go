@@ -104,7 +104,7 @@ func Paced(tree *ast.Query, procedures fn.Procedures, pace func(bytes int64) err
 		}
 	}
 	if b.defining != nil {
-		if err := b.checkDefining(root); err != nil {
+		if err := b.calls().checkDefining(root); err != nil {
 			return nil, err
 		}
 	}
@@ -141,7 +141,7 @@ func (b *binder) gather(root ast.Node) {
 		case *ast.Parameter:
 			b.parameter(x)
 		case *ast.Variable:
-			b.noteProjectionText(x)
+			b.projections().noteProjectionText(x)
 		case *ast.Delete:
 			b.query.Deletes = true
 		case *ast.PathPattern:
@@ -317,7 +317,7 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 	switch at {
 	case placeCall:
 		var err error
-		if s, clauses, err = b.imports(clauses, outer); err != nil {
+		if s, clauses, err = b.callSubqueries().imports(clauses, outer); err != nil {
 			return nil, err
 		}
 	case placeScoped:
@@ -332,11 +332,11 @@ func (b *binder) part(single *ast.SingleQuery, outer *scope, at place) (*Part, e
 		}
 		if c, ok := clause.(*ast.CallSubquery); ok && c.Braced && len(clauses) == 1 {
 			s.passes = outer.passes
-			return b.braced(c, s, at)
+			return b.callSubqueries().braced(c, s, at)
 		}
 		bound, next, err := b.clauseAt(part, clauses, i, s, at)
 		if err != nil && at == placeCall && clause == single.Clauses[0] {
-			return nil, b.explainImport(err, clause, outer)
+			return nil, b.callSubqueries().explainImport(err, clause, outer)
 		}
 		if err != nil {
 			return nil, err
@@ -422,28 +422,28 @@ func (b *binder) clause(clause ast.Clause, s *scope) (Clause, *scope, error) {
 	case *ast.LoadCSV:
 		bound, err = b.loadCSV(c, s)
 	case *ast.With:
-		return b.with(c, s)
+		return b.projections().with(c, s)
 	case *ast.Return:
-		return b.returns(c, s)
+		return b.projections().returns(c, s)
 	case *ast.Create:
-		bound, err = b.create(c, s)
+		bound, err = b.updates().create(c, s)
 	case *ast.Merge:
-		bound, err = b.merge(c, s)
+		bound, err = b.updates().merge(c, s)
 	case *ast.Set:
-		bound, err = b.set(c, s)
+		bound, err = b.updates().set(c, s)
 	case *ast.Remove:
-		bound, err = b.remove(c, s)
+		bound, err = b.updates().remove(c, s)
 	case *ast.Delete:
-		bound, err = b.delete(c, s)
+		bound, err = b.updates().delete(c, s)
 	case *ast.Foreach:
-		bound, err = b.foreach(c, s)
+		bound, err = b.updates().foreach(c, s)
 	case *ast.Call:
-		if bound, err = b.call(c, s); err == nil && c.Optional {
-			bound = b.optionalCall(bound, s)
+		if bound, err = b.calls().call(c, s); err == nil && c.Optional {
+			bound = b.calls().optionalCall(bound, s)
 		}
 	case *ast.Finish:
 	case *ast.CallSubquery:
-		bound, err = b.callSubquery(c, s)
+		bound, err = b.callSubqueries().callSubquery(c, s)
 	case *ast.Show:
 		return b.show(c, s)
 	default:

@@ -9,7 +9,12 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
+// procedureBinder binds the call of a procedure, with its arguments and YIELD.
+type procedureBinder struct{ *binder }
+
+func (b *binder) calls() procedureBinder { return procedureBinder{b} }
+
+func (b procedureBinder) call(c *ast.Call, s *scope) (Clause, error) {
 	name := c.FullName()
 	p, ok := b.procedures[name]
 	if !ok {
@@ -58,7 +63,7 @@ func (b *binder) call(c *ast.Call, s *scope) (Clause, error) {
 
 // checkDefining checks a query that calls a procedure which changes the schema. It needs only the permission for that, so it
 // can do nothing else but compute with the procedure's rows.
-func (b *binder) checkDefining(root *ast.RegularQuery) error {
+func (b procedureBinder) checkDefining(root *ast.RegularQuery) error {
 	clauses := root.Parts[0].Clauses
 	alone := len(root.Parts) == 1 && clauses[0] == ast.Clause(b.defining) && !b.query.ReadsGraph
 	for _, clause := range clauses[1:] {
@@ -82,7 +87,7 @@ func (b *binder) checkDefining(root *ast.RegularQuery) error {
 }
 
 // optionalCall puts the call of a procedure, with its condition, into a subquery that has at least one row.
-func (b *binder) optionalCall(call Clause, s *scope) Clause {
+func (b procedureBinder) optionalCall(call Clause, s *scope) Clause {
 	part := &Part{Clauses: []Clause{call}, Writes: writes(call)}
 	b.columns(part, call)
 	if len(part.Out) == 0 || commits(call) != nil {
@@ -95,7 +100,7 @@ func (b *binder) optionalCall(call Clause, s *scope) Clause {
 
 // isolate puts the call of a procedure that writes into a subquery, so that it sees what was written for earlier rows,
 // and the condition after it sees what it wrote.
-func (b *binder) isolate(call *Call, s *scope) *CallSubquery {
+func (b procedureBinder) isolate(call *Call, s *scope) *CallSubquery {
 	b.query.Deletes = true
 	where := call.Where
 	call.Where = nil
@@ -105,7 +110,7 @@ func (b *binder) isolate(call *Call, s *scope) *CallSubquery {
 	}
 }
 
-func (b *binder) arguments(c *ast.Call, p *fn.Procedure, s *scope) (Arguments, error) {
+func (b procedureBinder) arguments(c *ast.Call, p *fn.Procedure, s *scope) (Arguments, error) {
 	args := Arguments{Name: p.Name, Exprs: c.Args, At: c}
 	if c.Implicit {
 		if !c.Standalone {
@@ -139,7 +144,7 @@ func (b *binder) requireArgument(e ast.Expr, t Type, want fn.Types, what string)
 }
 
 // implicit returns the arguments of a call without parentheses: the query parameters with the names of the procedure's.
-func (b *binder) implicit(c *ast.Call, p *fn.Procedure) []ast.Expr {
+func (b procedureBinder) implicit(c *ast.Call, p *fn.Procedure) []ast.Expr {
 	args := make([]ast.Expr, len(p.Params))
 	for i, param := range p.Params {
 		parameter := &ast.Parameter{Span: c.Span, Name: param.Name}
@@ -155,7 +160,7 @@ func (b *binder) implicit(c *ast.Call, p *fn.Procedure) []ast.Expr {
 }
 
 // yield declares the columns that a call adds, with the symbols that declared returns. It also returns their indexes.
-func (b *binder) yield(
+func (b procedureBinder) yield(
 	c *ast.Call, p *fn.Procedure, s *scope, declared func(column int, name string) *Symbol,
 ) (fields []int, out []*Symbol, err error) {
 	if !c.HasYield && !c.Standalone && len(p.Columns) > 0 {

@@ -10,7 +10,7 @@ import (
 )
 
 // callQuery puts the query of a procedure in the place of its call, with the arguments as variables.
-func (b *binder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scope) (Clause, error) {
+func (b procedureBinder) callQuery(c *ast.Call, p *fn.Procedure, args Arguments, s *scope) (Clause, error) {
 	root, err := parse.ParsePart(p.Query, c.Span)
 	if err != nil {
 		return nil, fmt.Errorf("the procedure %s: %w", p.Name, err)

@@ -46,7 +46,7 @@ func (c *columnNames) name(item *ast.ReturnItem) string {
 }
 
 // renameProjections names the map projections that a subquery returns by their text, if the outer query has their subjects.
-func (b *binder) renameProjections(part *ast.SingleQuery, columns []*Symbol, outer *scope) {
+func (b projectionBinder) renameProjections(part *ast.SingleQuery, columns []*Symbol, outer *scope) {
 	last, ok := part.Clauses[len(part.Clauses)-1].(*ast.Return)
 	if !ok || len(last.Items) != len(columns) {
 		return
@@ -59,7 +59,7 @@ func (b *binder) renameProjections(part *ast.SingleQuery, columns []*Symbol, out
 }
 
 // noteProjectionText notes a variable that may be the text of a map projection.
-func (b *binder) noteProjectionText(v *ast.Variable) {
+func (b projectionBinder) noteProjectionText(v *ast.Variable) {
 	if !strings.HasSuffix(v.Name, "}") {
 		return
 	}
@@ -77,7 +77,7 @@ type projectedColumn struct {
 }
 
 // sortedBySubject returns the columns whose subjects the sort keys may need. out has the symbols of the items.
-func (b *binder) sortedBySubject(c *ast.Projection, out []*Symbol) (columns []projectedColumn) {
+func (b projectionBinder) sortedBySubject(c *ast.Projection, out []*Symbol) (columns []projectedColumn) {
 	for i, item := range c.Items {
 		m, ok := item.Expr.(*ast.MapProjection)
 		if !ok || out[i].Name != m.Subject.Name {

@@ -17,8 +17,8 @@ type creator struct {
 	merge  bool
 }
 
-func (b *binder) create(c *ast.Create, s *scope) (Clause, error) {
-	k := &creator{binder: b, scope: s, before: s.before(b.query.Width), create: &Create{}}
+func (b updateBinder) create(c *ast.Create, s *scope) (Clause, error) {
+	k := &creator{binder: b.binder, scope: s, before: s.before(b.query.Width), create: &Create{}}
 	for i, path := range c.Paths {
 		k.at = i
 		if err := k.path(path); err != nil {
@@ -149,9 +149,9 @@ func (k *creator) relationship(r *ast.RelationshipPattern, left, right *Symbol) 
 	return symbol, nil
 }
 
-func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
+func (b updateBinder) merge(c *ast.Merge, s *scope) (Clause, error) {
 	defer b.enterRowByRow()()
-	k := &creator{binder: b, scope: s, before: s.before(b.query.Width), create: &Create{}, merge: true}
+	k := &creator{binder: b.binder, scope: s, before: s.before(b.query.Width), create: &Create{}, merge: true}
 	if err := k.path(c.Path); err != nil {
 		return nil, err
 	}
@@ -169,7 +169,7 @@ func (b *binder) merge(c *ast.Merge, s *scope) (Clause, error) {
 }
 
 // mergePattern returns the pattern that MERGE looks for, with the symbols of what it would create.
-func (b *binder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
+func (b updateBinder) mergePattern(path *ast.PathPattern, create *Create) *Pattern {
 	p := &Pattern{}
 	made := 0
 	find := func(n *ast.NodePattern) *Node {

@@ -52,7 +52,7 @@ func (g *grouping) addKeys(keys []ast.Expr) error {
 			return err
 		}
 		out := g.symbol("", t)
-		out.source = g.passedOn(key)
+		out.source = g.projections().passedOn(key)
 		g.project.Items = append(g.project.Items, Item{Expr: key, Out: out})
 	}
 	return nil
@@ -83,7 +83,7 @@ func (b *binder) notAKey(v *ast.Variable) error {
 }
 
 // isImported reports whether a symbol is a variable of the enclosing query, also after a WITH has passed it on.
-func (b *binder) isImported(symbol *Symbol) bool {
+func (b projectionBinder) isImported(symbol *Symbol) bool {
 	if b.enclosing.scope == nil {
 		return false
 	}

@@ -46,7 +46,7 @@ func (g *grouping) isUngrouped(symbol *Symbol) bool {
 }
 
 // ungrouped reports whether a symbol is ungrouped in any projection around the current expression.
-func (b *binder) ungrouped(symbol *Symbol) bool {
+func (b projectionBinder) ungrouped(symbol *Symbol) bool {
 	for g := b.grouping; g != nil; g = g.parent {
 		if g.isUngrouped(symbol) {
 			return true

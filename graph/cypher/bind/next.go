@@ -35,14 +35,14 @@ func (b *binder) next(part *Part, before []ast.Clause, c *ast.Next, s *scope) (C
 		}
 		p := part.Clauses[len(part.Clauses)-1].(*Project)
 		p.Returns = false
-		b.keepSlots(p)
+		b.projections().keepSlots(p)
 		return nil, s, nil
 	case *ast.CallSubquery:
 		if last.Braced && len(s.symbols) > 0 {
 			return nil, s, nil
 		}
 	}
-	count, _, err := b.with(withItems(c.Span, aliased(c.Span, &ast.CountStar{Span: c.Span}, rowName)), s)
+	count, _, err := b.projections().with(withItems(c.Span, aliased(c.Span, &ast.CountStar{Span: c.Span}, rowName)), s)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -125,7 +125,7 @@ func (b *binder) byTable(part *Part, span ast.Span, incoming []*Symbol, s *scope
 	}
 	collect := &ast.FunctionCall{Span: span, Name: ast.Name{Span: span, Text: "collect"}, Args: []ast.Expr{row}}
 	table := tableName + strconv.Itoa(b.query.Width) // unions may be nested
-	collected, after, err := b.with(withItems(span, aliased(span, collect, table)), s)
+	collected, after, err := b.projections().with(withItems(span, aliased(span, collect, table)), s)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -9,7 +9,12 @@ import (
 	"github.com/hivellm/nexus/graph/cypher/fn"
 )
 
-func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
+// projectionBinder binds WITH and RETURN.
+type projectionBinder struct{ *binder }
+
+func (b *binder) projections() projectionBinder { return projectionBinder{b} }
+
+func (b projectionBinder) with(c *ast.With, s *scope) (Clause, *scope, error) {
 	if c.Short != "" {
 		if err := b.checkLet(c.Items, s); err != nil {
 			return nil, nil, err
@@ -30,7 +35,7 @@ func (b *binder) with(c *ast.With, s *scope) (Clause, *scope, error) {
 }
 
 // checkLet checks that the items only add variables to each row.
-func (b *binder) checkLet(items []*ast.ReturnItem, s *scope) error {
+func (b projectionBinder) checkLet(items []*ast.ReturnItem, s *scope) error {
 	for _, item := range items {
 		if s.lookup(item.Alias.Name) != nil {
 			return b.alreadyBound(item.Alias)
@@ -51,7 +56,7 @@ type afterItems struct {
 }
 
 // withWhere binds the WHERE of a WITH, which sees the same names as ORDER BY.
-func (b *binder) withWhere(p *Project, where ast.Expr, sorted afterItems) error {
+func (b projectionBinder) withWhere(p *Project, where ast.Expr, sorted afterItems) error {
 	p.Where = where
 	if where == nil || sorted.redefinitions.readItem(where) {
 		return nil
@@ -69,7 +74,7 @@ func (b *binder) withWhere(p *Project, where ast.Expr, sorted afterItems) error 
 	return b.requireType(where, t, fn.Boolean, "a condition")
 }
 
-func (b *binder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
+func (b projectionBinder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
 	p, _, err := b.projection(&c.Projection, s, true, c)
 	if err != nil {
 		return nil, nil, err
@@ -78,9 +83,9 @@ func (b *binder) returns(c *ast.Return, s *scope) (Clause, *scope, error) {
 }
 
 // projection binds the part that WITH and RETURN have in common.
-func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.Node) (*Project, afterItems, error) {
+func (b projectionBinder) projection(c *ast.Projection, s *scope, returns bool, at ast.Node) (*Project, afterItems, error) {
 	p := &Project{Distinct: c.Distinct, Skip: c.Skip, Limit: c.Limit, Returns: returns, FirstSlot: b.query.Width}
-	g := grouping{binder: b, parent: b.grouping, project: p, rows: s, enclosing: b.enclosing, slots: b.query.Width}
+	g := grouping{binder: b.binder, parent: b.grouping, project: p, rows: s, enclosing: b.enclosing, slots: b.query.Width}
 	if err := b.star(p, c, s, returns, at); err != nil {
 		return nil, afterItems{}, err
 	}
@@ -95,14 +100,14 @@ func (b *binder) projection(c *ast.Projection, s *scope, returns bool, at ast.No
 }
 
 // items binds the items of a projection: first the grouping keys, then those with aggregates, which can read the keys.
-func (b *binder) items(g grouping, c *ast.Projection) error {
+func (b projectionBinder) items(g grouping, c *ast.Projection) error {
 	p := g.project
 	first := len(g.project.Out)
 	columns := make(map[string]bool, len(p.Out)+len(c.Items))
 	for _, out := range p.Out {
 		columns[out.Name] = true
 	}
-	names := columnNames{binder: b, of: c, returns: p.Returns}
+	names := columnNames{binder: b.binder, of: c, returns: p.Returns}
 	defer b.forbidAggregates()()
 	later, otherKeys := afterGrouping(c)
 	if err := g.checkStarIsGrouped(c); err != nil {
@@ -156,7 +161,7 @@ func (b *binder) items(g grouping, c *ast.Projection) error {
 
 // passedOn returns the source of a column that is only a variable, or nil. Within one sequence of clauses all copies of a
 // symbol have the same source.
-func (b *binder) passedOn(e ast.Expr) *Symbol {
+func (b projectionBinder) passedOn(e ast.Expr) *Symbol {
 	v, ok := e.(*ast.Variable)
 	if !ok {
 		return nil
@@ -169,12 +174,12 @@ func (b *binder) passedOn(e ast.Expr) *Symbol {
 }
 
 // star adds all names of the scope for `*`, except for those that the items after it give a new value.
-func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at ast.Node) error {
+func (b projectionBinder) star(p *Project, c *ast.Projection, s *scope, returns bool, at ast.Node) error {
 	if !c.Star {
 		return nil
 	}
 	replaced := make(map[string]bool, len(c.Items))
-	names := columnNames{binder: b, of: c, returns: returns}
+	names := columnNames{binder: b.binder, of: c, returns: returns}
 	for _, item := range c.Items {
 		replaced[names.name(item)] = true
 	}
@@ -213,7 +218,7 @@ func (b *binder) star(p *Project, c *ast.Projection, s *scope, returns bool, at 
 }
 
 // orderBy binds the sort keys. They see the new names and, if rows are not grouped, the old ones too.
-func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems, error) {
+func (b projectionBinder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems, error) {
 	p := g.project
 	sorted := afterItems{scope: &scope{parent: g.rows}}
 	grouped := p.Aggregating || p.Distinct
@@ -245,7 +250,7 @@ func (b *binder) orderBy(g grouping, c *ast.Projection, at ast.Node) (afterItems
 		default:
 			_, err = b.expr(key.Expr, sorted.scope)
 			for _, column := range subjects {
-				err = cmp.Or(err, column.redirect(b, key.Expr))
+				err = cmp.Or(err, column.redirect(b.binder, key.Expr))
 			}
 			sorted.redefinitions.readParts(key.Expr)
 		}
@@ -267,7 +272,7 @@ func nameOf(v *ast.Variable) string { return ast.Backtick(v.Name) }
 func (p *Project) all() []Item { return append(append([]Item(nil), p.Items...), p.After...) }
 
 // skipAndLimit binds SKIP and LIMIT, which are computed before the first row.
-func (b *binder) skipAndLimit(c *ast.Projection) error {
+func (b projectionBinder) skipAndLimit(c *ast.Projection) error {
 	b.query.Skips = b.query.Skips || c.Skip != nil
 	for _, e := range []ast.Expr{c.Skip, c.Limit} {
 		if e == nil {

@@ -142,7 +142,7 @@ func (w *Write) writes() *access {
 }
 
 // continues reports whether an item belongs to the group of the one before it.
-func (b *binder) continues(before, w *Write) bool {
+func (b updateBinder) continues(before, w *Write) bool {
 	named := func(w *Write) bool {
 		_, literal := w.KeyValue.(*ast.StringLiteral)
 		return w.Kind == SetProperty && (w.KeyValue == nil || literal)
@@ -150,7 +150,7 @@ func (b *binder) continues(before, w *Write) bool {
 	return named(before) && named(w) && b.sameTarget(before, w)
 }
 
-func (b *binder) sameTarget(before, w *Write) bool {
+func (b updateBinder) sameTarget(before, w *Write) bool {
 	if symbol := b.symbolAt(w.Target); symbol != nil {
 		return symbol == b.symbolAt(before.Target)
 	}
@@ -191,7 +191,7 @@ func namedKeys(w *Write) *access {
 }
 
 // orderWrites marks the groups that may read what an earlier one writes. Any other is computed together with the one before it.
-func (b *binder) orderWrites(items []Write) {
+func (b updateBinder) orderWrites(items []Write) {
 	if len(items) < 2 {
 		return
 	}
@@ -226,7 +226,7 @@ func (b *binder) orderWrites(items []Write) {
 	}
 }
 
-func (b *binder) warnOfOrder() {
+func (b updateBinder) warnOfOrder() {
 	if !b.inProcedure {
 		b.query.Warnings.Add(Warning{
 			"SET_ORDER", "Items of SET may depend on each other",

@@ -41,7 +41,7 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	if err := b.shownColumns(c, listing, &columns); err != nil {
 		return nil, nil, err
 	}
-	yield, sorted, err := b.projection(&columns, rows, false, c)
+	yield, sorted, err := b.projections().projection(&columns, rows, false, c)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -53,7 +53,7 @@ func (b *binder) show(c *ast.Show, s *scope) (Clause, *scope, error) {
 	}
 	yield.Out = slices.Concat(s.all(), yield.Out)
 	bound.Yield = yield
-	return bound, &scope{symbols: yield.Out, imported: s.imported}, b.withWhere(yield, c.Where, sorted)
+	return bound, &scope{symbols: yield.Out, imported: s.imported}, b.projections().withWhere(yield, c.Where, sorted)
 }
 
 // checkShows checks a whole query with SHOW. One that also reads or writes data needs the permission for that, and ReadsSchema is

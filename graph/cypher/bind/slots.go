@@ -17,7 +17,7 @@ func (b *binder) alias(name string, of, source *Symbol) *Symbol {
 
 // keepSlots notes the items of a projection that only pass a variable on. The columns of RETURN need slots of their own, as an
 // optional subquery sets them to null.
-func (b *binder) keepSlots(p *Project) {
+func (b projectionBinder) keepSlots(p *Project) {
 	for _, item := range p.Items {
 		v, ok := item.Expr.(*ast.Variable)
 		if !ok || b.query.Refs[v] == nil {

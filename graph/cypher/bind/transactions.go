@@ -20,7 +20,7 @@ type Transactions struct {
 }
 
 // transactions binds what follows a subquery that commits by itself.
-func (b *binder) transactions(t *ast.InTransactions, s *scope) (*Transactions, error) {
+func (b callSubqueryBinder) transactions(t *ast.InTransactions, s *scope) (*Transactions, error) {
 	if t == nil {
 		return nil, nil
 	}
@@ -61,7 +61,7 @@ func (b *binder) transactions(t *ast.InTransactions, s *scope) (*Transactions, e
 }
 
 // retryFor binds the seconds of ON ERROR RETRY, which may be nil.
-func (b *binder) retryFor(e ast.Expr) error {
+func (b callSubqueryBinder) retryFor(e ast.Expr) error {
 	if e == nil {
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 const maxMethods = 60
 
 // largeTypes has the limits of the types that exceed maxMethods. Lower a limit when its type is divided; never raise one. Only the
-// parser, binder, planner and compiler, which have a method for each form of the language, may exceed 80.
+// parser, planner and compiler, which have a method for each form of the language, may exceed 80.
 var largeTypes = map[string]int{
 	"api.Service":                70,
 	"api/admission/meter.Meter":  70,
@@ -25,7 +25,7 @@ var largeTypes = map[string]int{
 	"graph/cypher/ast.printer":   75,
 	"graph/cypher/exec.run":      80,
 	"mcp/memory.view":            80,
-	"graph/cypher/bind.binder":   120,
+	"graph/cypher/bind.binder":   80,
 	"graph/cypher/exec.compiler": 160,
 	"graph/cypher/parse.parser":  230,
 	"graph/cypher/plan.ordering": 130,
