@@ -167,7 +167,10 @@ func (m *member) applyNews(ctx context.Context, n news) error {
 func (c *Config) describe(members []survey.Member) Report {
 	r := Report{
 		RemovedNodes: c.Machine.Members().RemovedMembers(), StoredBytes: c.Machine.DiskUsage() / storedStep * storedStep,
-		Unreported: c.Machine.Hub().Waiting(), Version: c.Version, Level: c.Machine.FeatureLevel(),
+		Version: c.Version, Level: c.Machine.FeatureLevel(),
+	}
+	if c.Hub() != nil { // otherwise nobody would ever accept the reports
+		r.Unreported = c.Machine.Hub().Waiting()
 	}
 	r.OAuth = c.oauthIdentity()
 	for _, m := range members {

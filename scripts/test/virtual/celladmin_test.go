@@ -185,3 +185,20 @@ func TestCells_ANewLeaderOfTheHomeWaitsForReports(t *testing.T) {
 		}
 	})
 }
+
+func TestCells_WithoutAHubWaitForNoUsageReport(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newService(t, 1, func(o *apitest.Options) { o.Control = nil })
+		home, east := s.cells[0], s.addCell("east")
+		var tenant types.Tenant
+		var key types.Key
+		check(t, json.Unmarshal(s.createUser(east, "ann", "u1").body, &tenant))
+		check(t, json.Unmarshal(s.operate(east, "POST", "/admin/keys", map[string]any{"name": "app", "tenant_id": tenant.ID}).body, &key))
+		east.must(t, key.Key, "CREATE ()")
+		time.Sleep(5 * time.Second)
+		s.deleteTenant(tenant.ID)
+		s.says(home, "PATCH /admin/cells/east", `{"draining":true}`, `^200`)
+		time.Sleep(untilSilent)
+		s.says(home, "DELETE /admin/cells/east", "", `^200`)
+	})
+}
