@@ -152,6 +152,22 @@ func (b *directoryBatch) placementOf(route tenancy.Route) Placement {
 	return Placement{}
 }
 
+// routeHolders returns a function that gives the location of placementOf. It decodes each tenant's record once, since that has all the
+// tenant's routes. No such record may change while the function is in use.
+func (b *directoryBatch) routeHolders() func(tenancy.Route) tenancy.Location {
+	known := map[tenancy.ID]tenancy.Location{}
+	return func(route tenancy.Route) tenancy.Location {
+		id, err := readRoute(b.records.System().System, route)
+		b.must(err)
+		at, found := known[id]
+		if !found {
+			at = b.placementOf(route).Location
+			known[id] = at
+		}
+		return at
+	}
+}
+
 func (b *directoryBatch) cellExists(id tenancy.CellID) bool {
 	cell, ok := b.state.cells.Cell(id)
 	return ok && cell.State != tenancy.CellRemoved
@@ -269,8 +285,9 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 	}
 	// In a restored home, a tenant of the backup may have had a route when another one first published it.
 	again := b.state.cells.Unconfirmed && b.atLevel(command.LevelKeyOrigins)
+	holderOf := b.routeHolders()
 	for _, route := range news.Routes {
-		if (!had[route] || again) && b.mayTake(&p, news, route) {
+		if (!had[route] || again) && b.mayTake(&p, news, holderOf(route)) {
 			b.setRoute(route, news.Tenant)
 		}
 	}
@@ -297,8 +314,7 @@ func (b *directoryBatch) publishTenant(news *command.Publication, facts *command
 
 // mayTake reports whether a publication gets a route. It does if no tenant has the route. A tenant that a restored home had forgotten also
 // takes it from one that the home has created in its place. before is the tenant's record so far.
-func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, route tenancy.Route) bool {
-	holder := b.placementOf(route)
+func (b *directoryBatch) mayTake(before *Placement, news *command.Publication, holder tenancy.Location) bool {
 	history := &b.state.cluster.history
 	switch {
 	case holder.Cell == 0:
@@ -317,8 +333,9 @@ func (b *directoryBatch) passRoutesToElder(standIn tenancy.ID) {
 	if elder == standIn || !b.atLevel(command.LevelIdentities) {
 		return
 	}
+	holderOf := b.routeHolders()
 	for _, route := range b.placement(elder).Routes {
-		if b.placementOf(route).Cell == 0 {
+		if holderOf(route).Cell == 0 {
 			b.setRoute(route, elder)
 		}
 	}

@@ -60,7 +60,7 @@ func (s Standing) Version() uint64 {
 }
 
 // roster answers questions about identities from the directory and the cluster's own tenants. After an error, its answers are
-// empty, and err is set.
+// empty, and err is set. It must not be asked after the state has changed.
 type roster struct {
 	sys store.System
 	*Registry
@@ -68,6 +68,8 @@ type roster struct {
 	history  History
 	nowMs    int64
 	err      error
+	// standings has the answers so far. Each takes the decoding of all keys of its tenant, and questions about keys repeat it for each key.
+	standings map[tenancy.ID]Standing
 }
 
 func (b *batchContext) roster() *roster {
@@ -150,6 +152,18 @@ func (r *roster) storedIDs(identity tenancy.Identity) (ids []tenancy.ID) {
 }
 
 func (r *roster) standing(id tenancy.ID) Standing {
+	s, known := r.standings[id]
+	if !known {
+		s = r.readStanding(id)
+		if r.standings == nil {
+			r.standings = map[tenancy.ID]Standing{}
+		}
+		r.standings[id] = s
+	}
+	return s
+}
+
+func (r *roster) readStanding(id tenancy.ID) Standing {
 	p := r.placement(id)
 	s := Standing{Location: p.Location, Identity: r.identity(id)}
 	s.Tenant, s.Imports = id, uint64(r.storedRecord(id).Admission().AtMs)

@@ -215,15 +215,24 @@ func (d Directory) FormerKey(id string) (FormerKey, error) {
 	})
 }
 
-// KeyRival returns a tenant of another identity that has a tenant's key too, or zero. Only earlier releases have made such pairs.
-func (d Directory) KeyRival(key string, own tenancy.ID) (tenancy.ID, error) {
-	return consult(d, func(r *roster) tenancy.ID {
-		for _, other := range []tenancy.ID{r.keyHolder(key), r.route(tenancy.RouteOfKey(key))} {
-			if !other.IsZero() && other != own && r.standing(other).State == StatePlaced && r.identity(other) != r.identity(own) {
-				return other
+// TenantKey names a key of a tenant.
+type TenantKey struct {
+	ID     string
+	Tenant tenancy.ID
+}
+
+// SharedKeys reports for each key whether a tenant of another identity has it too. Only earlier releases have made such pairs. A key
+// without a tenant is not shared.
+func (d Directory) SharedKeys(keys []TenantKey) ([]bool, error) {
+	return consult(d, func(r *roster) []bool {
+		shared := make([]bool, len(keys))
+		for i, key := range keys {
+			isRival := func(other tenancy.ID) bool {
+				return !other.IsZero() && other != key.Tenant && r.standing(other).State == StatePlaced && r.standing(other).Identity != r.standing(key.Tenant).Identity
 			}
+			shared[i] = !key.Tenant.IsZero() && (isRival(r.keyHolder(key.ID)) || isRival(r.route(tenancy.RouteOfKey(key.ID))))
 		}
-		return tenancy.ID{}
+		return shared
 	})
 }
 

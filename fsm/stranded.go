@@ -47,8 +47,9 @@ func (b *directoryBatch) routeLost(id tenancy.ID) {
 	}
 	record := b.readRecord(id)
 	had := routeSet(p.Routes)
+	holderOf := b.routeHolders()
 	for _, key := range record.Keys {
-		if !had[key] && len(p.Routes) < command.MaxRoutes && b.placementOf(key).Cell == 0 {
+		if !had[key] && len(p.Routes) < command.MaxRoutes && holderOf(key).Cell == 0 {
 			p.Routes = append(p.Routes, key)
 			b.setRoute(key, id)
 		}

@@ -28,16 +28,6 @@ func backedKeyOf(key *tenancy.KeyRecord) backedKey {
 	return backedKey{Route: tenancy.RouteOfKey(key.ID), Rotated: key.RevokedAtMs != 0}
 }
 
-// ended reports whether a cluster knows that the key has ended since the backup. A key of two tenants could reach either, so it ends too.
-func (k backedKey) ended(machine *fsm.StateMachine) (bool, error) {
-	revoked, final, err := machine.Directory().Revocation(k.Route)
-	if ended := revoked && (final || !k.Rotated); ended || err != nil || k.Tenant.IsZero() {
-		return ended, err
-	}
-	rival, err := machine.Directory().KeyRival(k.ID, k.Tenant)
-	return !rival.IsZero(), err
-}
-
 func (d *directory) revoked(_ context.Context, from tenancy.CellID, keys []backedKey) ([]int, error) {
 	if err := d.checkFor(from, 0); err != nil {
 		return nil, err
@@ -45,12 +35,22 @@ func (d *directory) revoked(_ context.Context, from tenancy.CellID, keys []backe
 	return endedAmong(d.machine, keys)
 }
 
-// endedAmong returns the positions of the keys that a cluster knows to have ended.
+// endedAmong returns the positions of the keys that a cluster knows to have ended. A key of two tenants could reach either, so it ends too.
 func endedAmong(machine *fsm.StateMachine, keys []backedKey) (ended []int, err error) {
+	owned := make([]fsm.TenantKey, len(keys))
 	for i, key := range keys {
-		if yes, err := key.ended(machine); err != nil {
+		owned[i] = fsm.TenantKey{ID: key.ID, Tenant: key.Tenant}
+	}
+	shared, err := machine.Directory().SharedKeys(owned)
+	if err != nil {
+		return nil, err
+	}
+	for i, key := range keys {
+		revoked, final, err := machine.Directory().Revocation(key.Route)
+		if err != nil {
 			return nil, err
-		} else if yes {
+		}
+		if shared[i] || revoked && (final || !key.Rotated) {
 			ended = append(ended, i)
 		}
 	}
