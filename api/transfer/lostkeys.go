@@ -53,6 +53,9 @@ func (c *conflicts) checkChange(s *suspect, property, linkType string, labels va
 	case own >= 0 && s.row.Links[own].Partial && slices.Contains(s.row.Links[own].Properties, property):
 		c.report(lostKeys, s, "%s changes, but its link %s may also be that of a column about which the row says nothing: give the row all of these columns, or say %s",
 			property, linkType, keepLinks)
+	case own < 0 && slices.ContainsFunc(s.row.Links, func(l *record.OldLinks) bool { return l.Type == linkType }) && !s.row.OnlyLinks:
+		c.report(lostKeys, s, "the row changes a node whose relationship %s leads to another label than the row's link, so no merge deletes it: delete it with a query first, or say %s to have both",
+			linkType, keepLinks)
 	case own < 0 && !s.row.OnlyLinks:
 		c.report(lostKeys, s, "the row changes a node that has a relationship %s, which may have been made from a column such as %s: say %s, or --link none if only the columns of other --link options "+
 			"have links, or --link COLUMN:%[1]s:LABEL.KEY with --old-links delete", linkType, property, keepLinks)

@@ -110,9 +110,12 @@ func (t *Tally) Add(line int, text string) {
 	t.Figure.Note(line, text)
 }
 
+// IsUniform reports whether all cells are numbers, all are dates, or all are truth values.
+func (t *Tally) IsUniform() bool { return max(t.numbers+t.nonFinite, t.dates, t.booleans) == t.all }
+
 // Fits reports whether one of the added cells has the type of most. Parsers accept more, such as 2024 for a date and 1 for true.
 func (t *Tally) Fits(text string) bool {
-	if max(t.numbers+t.nonFinite, t.dates, t.booleans) == t.all {
+	if t.IsUniform() {
 		return true
 	}
 	alone := Tally{Given: t.Given}

@@ -38,7 +38,9 @@ func (t surveyor) tallyQuotes(c *column, line int, cell sheet.Cell) bool {
 		c.empty++
 	case slices.Contains(t.nulls, text) && (!cell.Quoted || !defaults):
 		c.nullTexts++
-		t.bareNull = t.bareNull || !cell.Quoted
+		if !cell.Quoted && !slices.Contains(t.bareNulls, text) {
+			t.bareNulls = append(t.bareNulls, strings.Clone(text))
+		}
 	case defaults && text == missingInR && !cell.Quoted:
 		c.missing.Note(line, text)
 	case defaults && (text == missingInR || slices.Contains(t.nulls, text)):
@@ -86,16 +88,16 @@ func (t surveyor) doubtQuotes(c *column) *record.Fault {
 	case c.needless.Line > 0 && isText:
 		return record.Faultf(c.needless.Line, c.at+1, "%s: the quotes around %.40q may be a part of the text: %s", c.name, c.needless.Text, sheet.QuotesAdvice)
 	case c.quotedNull.Line > 0 && !isText:
-		return record.Faultf(c.quotedNull.Line, c.at+1, "%s: %q stands in quotes among values of the type %s: say --null '%[4]s' if it means no value, or else --column %[1]s:string",
-			c.name, c.quotedNull.Text, c.typ, c.quotedNull.Text)
+		return record.Faultf(c.quotedNull.Line, c.at+1, "%s: %q stands in quotes among values of the type %s: say %s if it means no value, or else --column %[1]s:string",
+			c.name, c.quotedNull.Text, c.typ, t.adviseNull(c, c.quotedNull.Text))
 	case c.missing.Line > 0 && !c.missingIsNull && !c.declared && c.property != "":
-		return c.doubtMissing()
+		return t.doubtMissing(c)
 	}
 	return nil
 }
 
-func (c *column) doubtMissing() *record.Fault {
-	return record.Faultf(c.missing.Line, c.at+1, "%s: NA may be a text, or no value as R writes it: say --null NA or --column %[1]s:string", c.name)
+func (t surveyor) doubtMissing(c *column) *record.Fault {
+	return record.Faultf(c.missing.Line, c.at+1, "%s: NA may be a text, or no value as R writes it: say %s or --column %[1]s:string", c.name, t.adviseNull(c, missingInR))
 }
 
 // isNull reports whether a cell has no value. As for neo4j-admin, "" and NULL are texts in a column of strings under its header.
@@ -112,7 +114,7 @@ func (t *table) isNull(c *column, cell sheet.Cell) bool {
 	case !t.isPlainText():
 		return slices.Contains(t.nulls, cell.Text) && (given || !isText && (!cell.Quoted || t.typed != nil))
 	case cell.Quoted:
-		return given && !(isText && t.bareNull) && slices.Contains(t.nulls, cell.Text)
+		return given && !(isText && slices.Contains(t.bareNulls, cell.Text)) && slices.Contains(t.nulls, cell.Text)
 	}
 	return slices.Contains(t.nulls, cell.Text) || cell.Text == missingInR && t.columns[c.at].missingIsNull
 }

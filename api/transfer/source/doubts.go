@@ -20,7 +20,7 @@ var (
 // refuseDoubts refuses guesses that would silently give a wrong graph: nodes for rows that name two ends alike, as in
 // Person.id|Person.id, and a label or type from only a part of the file's name.
 func (t roleFinder) refuseDoubts() error {
-	file := filepath.Base(t.Name)
+	file := strings.TrimSuffix(t.optionScope(), "=")
 	if len(t.columns) > 1 && t.from == nil && t.namedByFile == "label" {
 		if a, b := t.columns[0], t.columns[1]; b.repeats == a || strings.EqualFold(a.name, strings.TrimSuffix(b.name, ".1")) { // pandas renames the second
 			return fmt.Errorf("%s and %s seem to be the ends of relationships: say --from %[1]s:LABEL --to %[2]s:LABEL; or, if the rows are nodes, --label %[3]s=LABEL", a.name, b.name, file)
@@ -81,14 +81,6 @@ func (t roleFinder) mayBeNodes(from, to *column) bool {
 		return t.likelyKey() != nil || t.column("name", "title") != nil
 	}
 	return slices.ContainsFunc(t.columns[:max(from.at, to.at)], func(c *column) bool { return c != from && c != to && c != t.column("type") && !c.unnamed })
-}
-
-// optionScope returns what limits an option to the file.
-func (f File) optionScope() string {
-	if f.Name == "" {
-		return ""
-	}
-	return filepath.Base(f.Name) + "="
 }
 
 // nameParts cuts the table's name, without the extensions of formats, at its first dot.

@@ -225,8 +225,8 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		one("a.csv", "name,user:id\nAda,5\n", "", "[A] name:string=Ada user:id:long=5"),
 		one("a.csv", "alice,<NA>\nbob,3\n", "", "refused", "--names"),
 		one("a.csv", "id,title,year\r2,\"Weird,1991\r\r3,Paris, Texas,1992\r4,Single 12\",1993\r", "", "refused", "--quotes none"),
-		reading{[]string{"regions.csv", "id\n\"NA\"\n1\nx\n", "cities.csv", "id,regionId\n1,NA\n2,1\n"}, "header-line=1", []string{"refused", "--null NA"}},
-		reading{[]string{"a_1.csv", "id,v\n1,NA\n2,5\n", "a_2.csv", "id,v\n3,x\n"}, "", []string{"refused", "--null NA"}},
+		reading{[]string{"regions.csv", "id\n\"NA\"\n1\nx\n", "cities.csv", "id,regionId\n1,NA\n2,1\n"}, "header-line=1", []string{"refused", "--null cities.csv=NA"}},
+		reading{[]string{"a_1.csv", "id,v\n1,NA\n2,5\n", "a_2.csv", "id,v\n3,x\n"}, "", []string{"refused", "--null a_1.csv=NA"}},
 		one("a.txt", "#tea,#cake\nc,d\n", "format=edgelist&delimiter=,", "refused", "--comments"),
 		one("a.csv", "id,age\n1,\"\"\n", "merge=id&empty=delete", "[A]1 id:long=1\n"),
 		one("a.csv", "from,to,rate\n0,9999,0\n", "", "refused", "--label"),
@@ -358,7 +358,7 @@ func TestPlan_ListsWhatAFolderLeavesOut(t *testing.T) {
 		"found/a.txt", "x\ty\n1\t2\n", "found/README.txt", "Hello, you.\nBye\n", "found/a.csv.bak", "x,y\n3,4\n", "found/g.gml", "graph [\n]",
 	}, "", []string{"[A] x:long=1 y:long=2\nleft out: README.txt", "left out: a.csv.bak", "left out: g.gml: this is GML"}}.check(t)
 	one("found/README.txt", "Hello.\nBye.\n", "format=csv", "refused: none of the files").check(t)
-	reading{[]string{"found/a.csv", "id\n1\n", "found/knows.txt", "1 1\n"}, "", []string{"refused: knows.txt", "--format edgelist"}}.check(t)
+	reading{[]string{"found/a.csv", "id\n1\n", "found/knows.txt", "1 1\n"}, "", []string{"refused: knows.txt", "--format knows.txt=edgelist"}}.check(t)
 	one("found/a.md", "# x\n", "", "refused: none of the files").check(t)
 }
 

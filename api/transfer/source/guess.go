@@ -3,7 +3,6 @@ package source
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"unicode"
@@ -186,7 +185,8 @@ func (t roleFinder) takeLinksAsEnds() error {
 	if t.typed != nil && t.Table == nil && isOpposed { // the fields of JSON are sorted
 		from, to, isOpposed = to, from, false
 	}
-	if isOpposed || t.given.one("type") == "" && t.mayBeNodes(t.columns[from.at], t.columns[to.at]) {
+	mayBeStoredReversed := t.plan.Merge && from.target != to.target // an earlier file may have had the columns in the other order
+	if isOpposed || mayBeStoredReversed || t.given.one("type") == "" && t.mayBeNodes(t.columns[from.at], t.columns[to.at]) {
 		return askWhetherEnds(t.table, from, to)
 	}
 	t.from = t.columns[from.at]
@@ -205,7 +205,7 @@ func (t roleFinder) guessEnds(keyed []*table) error {
 	case t.plan.hasNodes():
 		return fmt.Errorf("%s and %s seem to name nodes, but not which: say --from %[1]s:LABEL --to %[2]s:LABEL, or name the id of their table with --id, "+
 			"as in --id nodes=name, or --id nodes=index for positions in an array of JSON; "+
-			"or, if the rows are nodes, --label %[3]s=LABEL", t.from.name, t.to.name, filepath.Base(t.Name))
+			"or, if the rows are nodes, --label %[3]sLABEL", t.from.name, t.to.name, t.optionScope())
 	default:
 		t.endLabels = t.givenLabels()
 		if t.endLabels != nil {

@@ -30,7 +30,8 @@ type table struct {
 	marked bool
 	// quotedHeader is set if all names stand in quotes, and hasBare if some cell below them does not.
 	quotedHeader, hasBare bool
-	bareNull              bool // a text for no value stands without quotes
+	// bareNulls has the texts for no value that stand without quotes.
+	bareNulls []string
 	// pointsGroup is set if a point may stand between thousands, as where commas mark decimals.
 	pointsGroup bool
 	// quotesText is set if all texts stand in quotes.
@@ -48,6 +49,8 @@ type table struct {
 	firstLine, lastLine, lineOfSums int
 	// beginsShort says that a line above the first row lacks its last field, as R's header does below a title.
 	beginsShort bool
+	// skippedTotals counts the rows that --totals skip has left out of the current pass.
+	skippedTotals int
 	// isApart says that an empty row precedes the current one.
 	isApart bool
 	// partition has the cells that the file's directories add to each row, after those of names.
@@ -77,6 +80,9 @@ type column struct {
 
 	at   int    // from 0
 	name string // as in the header, without its type
+	// written is the name with its type, in a header that may have types. typedByName says that it has one.
+	written     string
+	typedByName bool
 	// property is "" for a column that is not stored.
 	property string
 	typ      record.Type
@@ -170,7 +176,10 @@ func (t *table) readHeader(header []string, quoted []bool) error {
 	t.numberRepeats()
 	t.addPartition()
 	t.roles().hidePosition()
-	return t.declareColumns()
+	if err := t.declareColumns(); err != nil {
+		return err
+	}
+	return t.surveyor().doubtTypedNames()
 }
 
 // numberRepeats calls the second column with a name NAME_2, and so on.
@@ -218,6 +227,7 @@ func (t *table) name(cell string) string {
 
 func (t *table) readField(c *column, cell string) error {
 	c.name, c.property = cell, cell
+	c.written = cell
 	parts := field.FindStringSubmatch(cell)
 	if parts == nil && !t.plain && strings.Contains(cell, ":") {
 		return fmt.Errorf("%.40q is not of the form name:type or name:ID(Space)", cell)
@@ -245,6 +255,7 @@ func (t *table) readField(c *column, cell string) error {
 		c.property = name
 		c.typ = typ
 		c.declared = true
+		c.typedByName = true
 		c.emptyKey = name == ""
 	case !t.plain:
 		return err
@@ -282,11 +293,17 @@ var declaration = regexp.MustCompile(`^([^:]+):([^:{]+(?:\{.*\})?)(?::(.+))?$`)
 
 func (t *table) declareColumns() error {
 	for i, text := range t.given["column"] {
+		c, rest := t.surveyor().takeWholeName(text)
 		parts := declaration.FindStringSubmatch(text)
+		if c != nil {
+			parts = declaration.FindStringSubmatch("name:" + rest)
+		}
 		if parts == nil {
 			return &OptionError{"column", text, "write COLUMN:TYPE or COLUMN:TYPE:PROPERTY"}
 		}
-		c := t.spell(parts[1])
+		if c == nil {
+			c = t.spell(parts[1])
+		}
 		if c == nil { // it may be of another file
 			continue
 		}

@@ -316,7 +316,7 @@ func (t *table) findTargets() error {
 			t.lookUp(c, Lookup{Label: label, Property: property})
 		}
 		if own := t.columns[c.at]; own.missingIsNull && own.typ != stringType && !own.declared && (c.namedKey == nil || !isNumber(c.namedKey.typ.Kind)) {
-			return own.doubtMissing() // it may be a key
+			return t.surveyor().doubtMissing(own) // it may be a key
 		}
 	}
 	return nil

@@ -108,7 +108,7 @@ func (p Part) File() string { return p.input.Name }
 
 // Read gives the sink the records of the part.
 func (p Part) Read(sink Sink) error {
-	return p.input.with(p.input.Open, func(text io.Reader) error { return p.read(text, sink) })
+	return p.input.with(p.input.Open, func(text io.Reader) error { return p.read(text, advisingSink{sink, p.input}) })
 }
 
 // IsStream reports whether the part's file can be read only once.
@@ -116,7 +116,7 @@ func (p Part) IsStream() bool { return p.input.Head != nil }
 
 // Look is Read as far as it can be repeated: of a stream it reads the head.
 func (p Part) Look(sink Sink) error {
-	return p.input.look(func(text io.Reader) error { return p.read(text, sink) })
+	return p.input.look(func(text io.Reader) error { return p.read(text, advisingSink{sink, p.input}) })
 }
 
 // input is a file with its options.
@@ -275,7 +275,7 @@ func (in *input) with(open func() (io.ReadCloser, error), read func(text io.Read
 	return in.named(err)
 }
 
-// named adds the file's name to an error; io.EOF is none.
+// named adds the file's name to an error, and to the options in its message; io.EOF is none.
 func (in *input) named(err error) error {
 	var fault *record.Fault
 	switch {
@@ -283,8 +283,13 @@ func (in *input) named(err error) error {
 		return nil
 	case errors.As(err, &fault):
 		fault.File = cmp.Or(fault.File, in.Name)
-	case in.Name != "":
+		if fault.File == in.Name {
+			fault.Message = in.scopeAdvice(fault.Message)
+		}
+	case errors.As(err, new(*OptionError)) && in.Name != "":
 		return fmt.Errorf("%s: %w", in.Name, err)
+	case in.Name != "":
+		return advisedError{err, in.Name + ": " + in.scopeAdvice(err.Error())}
 	}
 	return err
 }
@@ -293,7 +298,7 @@ func (in *input) named(err error) error {
 const maxNotes = 1000
 
 func (in *input) note(format string, args ...any) {
-	in.plan.addNote(in.titled(fmt.Sprintf(format, args...)))
+	in.plan.addNote(in.titled(in.scopeAdvice(fmt.Sprintf(format, args...))))
 }
 
 func (p *Plan) addNote(note string) {

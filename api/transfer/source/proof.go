@@ -75,11 +75,11 @@ func (t headerProof) resemblesValues(c *column, name string) bool {
 	return c.tally.Text.Line > 0 && len(below) > 0 && strings.ContainsAny(name, signs) && strings.ContainsAny(below[0], signs) && !t.hasUsedName()
 }
 
-// hasFigures reports whether a column has only numbers, dates and truth values. If it begins with a lone year, or is the first and begins with
+// hasFigures reports whether a column has only numbers, only dates or only truth values. If it begins with a lone year, or is the first and begins with
 // an empty cell, that row may be the real header.
 func (t headerProof) hasFigures(c *column) bool {
 	first := t.samplesOf(c)
-	return c.tally.Figure.Line > 0 && c.tally.Text.Line == 0 && (c.at > 0 || c.empty == 0 || c.tally.Figure.Line == t.firstLine) &&
+	return c.tally.Figure.Line > 0 && c.tally.IsUniform() && (c.at > 0 || c.empty == 0 || c.tally.Figure.Line == t.firstLine) &&
 		(len(first) < 2 || !year.MatchString(first[0]) || year.MatchString(first[1]))
 }
 

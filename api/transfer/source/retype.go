@@ -112,7 +112,7 @@ func (p *Plan) alignTypes() error {
 		}
 		for _, m := range family {
 			if common == value.KindString && m.kind() != common && m.missingIsNull {
-				return m.t.named(m.doubtMissing())
+				return m.t.named(m.t.surveyor().doubtMissing(m.column))
 			}
 			m.become(common, fmt.Sprintf("it must suit %s too", by))
 		}
@@ -306,7 +306,7 @@ func (m member) adopt(o Owner, kinds []value.Kind) (refused error) {
 		} else if kind == value.KindString && m.kind() == value.KindFloat && m.t.typed != nil && !m.t.worksheet {
 			return fmt.Errorf("%s: the database has texts, and a number of this file does not tell 3.1 from 3.10: write it as a text, or say --column %[1]s:string or --column %[1]s:double", m.name)
 		} else if kind == value.KindString && m.missingIsNull {
-			return m.doubtMissing()
+			return m.t.surveyor().doubtMissing(m.column)
 		} else if obstacle == "" {
 			m.become(kind, "the database has it so")
 			return nil

@@ -211,3 +211,25 @@ func (l *emptyListing) Record(r *record.Record) error {
 	_, err := fmt.Fprintln(l, r.Empty)
 	return err
 }
+
+func TestWorksheet_NumbersWithTheSameDecimalsCauseNoQuestion(t *testing.T) {
+	rows := [][]Cell{
+		{{Value: value.String("id")}, {Value: value.String("price")}},
+		{{Value: value.Int(1)}, {Value: value.Float(9.8), Text: "9.80"}},
+		{{Value: value.Int(2)}, {Value: value.Float(12.25), Text: "12.25"}},
+	}
+	table := &Table{Format: "xlsx", Width: 2, ReadCells: func(row func(int, []Cell) error) (err error) {
+		for i := 0; err == nil && i < len(rows); i++ {
+			err = row(i+1, slices.Clone(rows[i]))
+		}
+		return err
+	}}
+	var l listing
+	plan, err := NewPlan([]File{{Name: "items.xlsx", Table: table}}, nil)
+	if err == nil {
+		err = plan.Parts[0].Read(&l)
+	}
+	if err != nil || !strings.Contains(l.String(), "price:double=9.8") {
+		t.Errorf("got %s and the error %v, want the price 9.8", l.String(), err)
+	}
+}

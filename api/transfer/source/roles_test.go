@@ -39,8 +39,8 @@ func TestTable_PartFilesAgreeOnText(t *testing.T) {
 
 func TestTable_PartFilesJoinNoVersions(t *testing.T) {
 	checkAll(t,
-		reading{[]string{"a_1.csv", "id,v\n1,3\n2,4\n", "a_2.csv", "id,v\n3,3.0\n4,3.1\n"}, "", []string{"--column v:string"}},
-		reading{[]string{"a_1.csv", "id,v\n1,3.1\n2,3.9\n", "a_2.csv", "id,v\n3,3.10\n4,3.11\n"}, "decimal=point", []string{"--column v:string"}},
+		reading{[]string{"a_1.csv", "id,v\n1,3\n2,4\n", "a_2.csv", "id,v\n3,3.0\n4,3.1\n"}, "", []string{"--column a_2.csv=v:string"}},
+		reading{[]string{"a_1.csv", "id,v\n1,3.1\n2,3.9\n", "a_2.csv", "id,v\n3,3.10\n4,3.11\n"}, "decimal=point", []string{"--column a_2.csv=v:string"}},
 		reading{[]string{"a_1.csv", "id,n\n3,1\n4,2\n", "a_2.csv", "id,n\n3.0,3\n3.1,4\n"}, "", []string{"id:string=3 ", "id:string=3.0 "}},
 	)
 }

@@ -56,6 +56,9 @@ func (t *table) eachOf(r *sheet.Reader, row func(line int, cells []sheet.Cell) e
 			err = bad(fault)
 		}
 	}
+	if err == io.EOF {
+		noteSkippedTotals(t)
+	}
 	if r.Blanks > 0 && err == io.EOF {
 		t.note("left out: %d rows whose cells are all empty, from line %d on", r.Blanks, r.FirstBlank)
 	}

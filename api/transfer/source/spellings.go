@@ -14,6 +14,9 @@ import (
 
 // A number is converted without a question only if it is written as programs write it. 3.10 may be a version, 250.60 a code, and 12,101 a list.
 
+// measuredDecimals is how many decimals printf writes. If all numbers have as many or more, they are neither versions nor codes.
+const measuredDecimals = 6
+
 // spellings notes how the numbers of a column are written.
 type spellings struct {
 	// lengths has a bit for each number of decimals that one is written with.
@@ -52,7 +55,7 @@ func (c *column) respelled() (sheet.Place, string) {
 	switch s, isEven := &c.spellings, bits.OnesCount64(c.spellings.lengths) == 1; {
 	case c.tally.Given.Decimal == 0 && c.tally.Marked.Line > 0 && c.kinds.all == 0:
 		return c.tally.Marked, "%s: %.40q may be a list or a code, or have a decimal mark or a mark between thousands: say --column %[1]s:string, or --decimal point or --decimal comma"
-	case isEven && c.tally.Given.Decimal != 0:
+	case isEven && (c.tally.Given.Decimal != 0 || c.kinds.all > 0 || s.lengths >= 1<<measuredDecimals): // a worksheet has typed them as numbers
 		return sheet.Place{}, ""
 	case isEven:
 		return s.padded, version + ", or --decimal point"
@@ -108,7 +111,7 @@ func (t surveyor) settleValues() error {
 		case (c.spellings.padded.Line > 0 || cell == c.spellings.whole && cell.Line > 0) && t.hasKeys(c):
 			t.keepAsWritten(c, fmt.Sprintf("it is a key, and %.40s would change as a number", cmp.Or(c.spellings.padded, cell).Text))
 		case cell.Line > 0:
-			doubt = joinQuestions(doubt, record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text))
+			doubt = joinQuestions(doubt, record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text), c)
 		case t.typed == nil && c.spellings.whole.Line > 0 && !c.spellings.broken:
 			t.note("%s is a double, because its whole numbers are written like 12.0; --column %[1]s:long reads them as integers", c.name)
 		}
@@ -121,18 +124,6 @@ func (t surveyor) settleValues() error {
 	}
 	t.typeLinks()
 	return nil
-}
-
-// maxQuestionBytes bounds the questions in one error.
-const maxQuestionBytes = 4000
-
-// joinQuestions adds a question to those about a table; either may be nil. They are asked together, because --decimal and --dates
-// answer for all columns.
-func joinQuestions(asked, next *record.Fault) *record.Fault {
-	if asked != nil && next != nil && len(asked.Message) < maxQuestionBytes {
-		asked.Message += "; " + next.Message
-	}
-	return cmp.Or(asked, next)
 }
 
 func (t surveyor) keepAsWritten(c *column, why string) {

@@ -21,11 +21,22 @@ var totals = strings.Fields("total totals subtotal grandtotal sum summe zwischen
 // longestTotals is the length in bytes up to which a whole text may name a row of totals.
 const longestTotals = 40
 
+// listedTotals is how many rows of totals of one table get a note each.
+const listedTotals = 100
+
+// noteSkippedTotals follows a pass over all rows.
+func noteSkippedTotals(t *table) {
+	if t.skippedTotals > listedTotals {
+		t.note("left out: %d rows with totals in all; if that word is a value of a column, say --totals keep", t.skippedTotals)
+	}
+}
+
 // withoutStrays returns row for a table whose strays are bad lines, unless --totals decides about them.
 func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc {
 	if t.typed != nil && !t.worksheet || t.exported {
 		return row
 	}
+	t.skippedTotals = 0
 	key := t.roles().likelyKey()
 	names := make([]string, len(t.names))
 	for at, name := range t.names {
@@ -49,7 +60,10 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 		t.lastLine = line
 		switch {
 		case skips && (alone || line == t.lineOfSums):
-			t.note("left out: line %d, which has totals", line)
+			t.skippedTotals++
+			if t.skippedTotals <= listedTotals {
+				t.note("left out: line %d, which has totals", line)
+			}
 			return nil
 		case alone:
 			return bad(record.Faultf(line, at+1, "the row has %.40q, and may hold totals: say --totals skip or --totals keep", cells[at].Text))

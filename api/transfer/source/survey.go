@@ -17,7 +17,7 @@ import (
 var styled = []value.Kind{value.KindInt, value.KindFloat, value.KindDate, value.KindLocalDateTime, value.KindDateTime}
 
 // directions are the values of the column Type in Gephi's tables of edges.
-var directions = []string{"directed", "undirected", "mixed", "mutual"}
+var directions = []string{"Directed", "Undirected"}
 
 // findings count what the cells of a column show beside their type.
 type findings struct {
@@ -135,7 +135,7 @@ func (t surveyor) tally(each func(rowFunc) error) error {
 				t.echo.Note(line, cells[at].Text)
 			}
 		}
-		if types != nil && slices.Contains(directions, strings.ToLower(cells[types.at].Text)) {
+		if types != nil && slices.ContainsFunc(directions, func(d string) bool { return strings.EqualFold(d, cells[types.at].Text) }) {
 			types.directions++
 		}
 		return nil
@@ -250,7 +250,7 @@ func (t surveyor) settleTypes() error {
 			}
 		}
 		fault := t.doubtStyle(c)
-		doubt = joinQuestions(doubt, fault)
+		doubt = joinQuestions(doubt, fault, c)
 		if fault == nil && !c.declared && isNumber(c.typ.Kind) {
 			undoubted = append(undoubted, c)
 		}
@@ -260,7 +260,7 @@ func (t surveyor) settleTypes() error {
 	}
 	for _, c := range undoubted { // settleValues would ask about these later, but the answer may decide for them too
 		if cell, question := c.respelled(); cell.Line > 0 {
-			doubt = joinQuestions(doubt, record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text))
+			doubt = joinQuestions(doubt, record.Faultf(cell.Line, c.at+1, question, c.name, cell.Text), c)
 		}
 	}
 	return doubt

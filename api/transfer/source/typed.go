@@ -90,6 +90,7 @@ func cellText(v value.Value) string {
 func (t *table) eachTyped(text io.Reader, row rowFunc, bad func(*record.Fault) error) error {
 	cells, row := make([]sheet.Cell, len(t.columns)), withoutStrays(t, row, bad)
 	t.cells = make([]Cell, len(t.columns))
+	defer noteSkippedTotals(t)
 	return t.typed(text, func(line int, read []Cell) error {
 		clear(t.cells[copy(t.cells, read):])
 		for i, cell := range t.partition {
