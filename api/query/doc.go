@@ -6,16 +6,20 @@
 //	 ├ batches.go   CALL { … } IN TRANSACTIONS: the query runs on the leader, and each batch is one write in the write queue
 //	 └ forward.go   sends a write, or a read that this node cannot serve, to the leader; serve.go receives it
 //
-// It also creates the components in its subdirectories, none of which imports this package:
+// Its subdirectories have further components, none of which imports this package:
 //
 //	transaction   explicit transactions (Engine.Transactions)
 //	bulk          imports and exports (Engine.Transfers)
 //	migrate       lists of migrations (Engine.Migrations)
 //	activity      listing and killing queries on all nodes (Engine.Activity)
 //	statement     the plan cache; parsing, authorization, limits and admission of any statement
-//	consistency   read indexes and bookmarks
+//	databases     creating, copying and dropping databases
+//	changes       reading change streams
+//	expirer       deleting expired data
+//	views         the views of data roles
+//	idempotency   idempotency keys
 //	loadcsv       the files of LOAD CSV
-//	relay         encodings and timeouts shared by all forwarded calls
+//	forward       encodings and timeouts shared by all forwarded calls
 //
 // To add a field to a query, extend statement.Request, the frontend that reads it (api/rest/cypher.go), and, if the leader needs
 // it, HopMore in forward.go, which nodes of the previous release ignore.

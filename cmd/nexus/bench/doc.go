@@ -8,5 +8,5 @@
 //
 // Invariant: it writes to and deletes no database that it has not created.
 //
-// It must never need more than a tenant's key.
+// Only a run with many tenants, which it creates, needs an operator's key. Any other needs only a tenant's.
 package bench
