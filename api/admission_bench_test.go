@@ -27,7 +27,7 @@ func BenchmarkAdmission(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		made, err := node.Service.Components().Keys.Create(b.Context(), c.Operator(b, node), keys.Spec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryPermission()})
+		made, err := node.Service.Components().Keys.Create(b.Context(), c.Operator(b, node), keys.Spec{Tenant: account.ID.String(), Name: name, Permissions: tenancy.EveryPermission()})
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -24,12 +24,12 @@ func (s *Service) Reauthenticate(credential tenancy.Credential) (tenancy.Princip
 }
 
 // Observer admits an operator who wants to look at a node whose keys are stale. The principal must be used for that
-// function only.
+// permission only.
 func (s *Service) Observer(credential string, f tenancy.Permission) (tenancy.Principal, bool) {
 	return s.gate.Observer(credential, f)
 }
 
-// Allow checks that the principal may use a function. Errors are *apierror.Error.
+// Allow checks that the principal may use a permission. Errors are *apierror.Error.
 func (s *Service) Allow(p tenancy.Principal, f tenancy.Permission) error { return s.gate.Allow(p, f) }
 
 // Pipeline returns what admits, counts, times and audits requests. It is for the frontends of this module.

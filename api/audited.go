@@ -31,7 +31,7 @@ func (s AuditTrail) serveAuditLog() {
 	s.node.HandleCall(methodAuditHead, tenancy.PermissionPeerAudit, s.serveAuditHead)
 }
 
-// Names of recorded acts that are not functions.
+// Names of recorded acts that are not permissions.
 const (
 	actAuthenticate = lifecycle.Authenticate
 	actLeadership   = "leadership"
@@ -72,7 +72,7 @@ func (s *authFailures) take() int64 {
 	return dropped
 }
 
-// Audited refuses a function while its use could not be recorded. Looking at a node's health and steering the cluster are
+// Audited refuses a permission while its use could not be recorded. Looking at a node's health and steering the cluster are
 // always allowed. Errors are *apierror.Error.
 func (s AuditTrail) Audited(f tenancy.Permission) error {
 	if s.audit == nil || members.Steers(f) {
@@ -84,7 +84,7 @@ func (s AuditTrail) Audited(f tenancy.Permission) error {
 	return nil
 }
 
-// unrecorded lists functions whose successful use is not recorded: probes come every second and change nothing.
+// unrecorded lists permissions whose successful use is not recorded: probes come every second and change nothing.
 var unrecorded = map[string]bool{tenancy.PermissionHealthRead.Name(): true, tenancy.PermissionMetricsRead.Name(): true}
 
 // Record records a finished request. It may block until the log has space.

@@ -251,7 +251,7 @@ func TestPlane_TheHubsTenantsAreNotAdmins(t *testing.T) {
 	if _, err := n.Service.Components().Tenants.Update(t.Context(), operator, tenants.Change{ID: id, Name: &name}); err != nil {
 		t.Errorf("renaming the tenant failed: %v", err)
 	}
-	made, err := n.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: id, Name: "k", Functions: tenancy.EveryPermission()})
+	made, err := n.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: id, Name: "k", Permissions: tenancy.EveryPermission()})
 	if err != nil || codeOfQuery(t, n, made.Text, "RETURN 1") != "" {
 		t.Errorf("a key created by the operator does not work: %v", err)
 	}

@@ -39,8 +39,8 @@ func TestControlPlane_AHubThatFails(t *testing.T) {
 		}{
 			"a read":                   {statement.Request{Query: read}, ""},
 			"a write":                  {statement.Request{Query: write}, apierror.ControlPlaneExpired},
-			"a tool's read":            {statement.Request{Query: read, Function: tenancy.PermissionMCPReadCypher}, ""},
-			"a write by a tool's read": {statement.Request{Query: write, Function: tenancy.PermissionMCPReadCypher}, apierror.ControlPlaneExpired},
+			"a tool's read":            {statement.Request{Query: read, Permission: tenancy.PermissionMCPReadCypher}, ""},
+			"a write by a tool's read": {statement.Request{Query: write, Permission: tenancy.PermissionMCPReadCypher}, apierror.ControlPlaneExpired},
 		} {
 			_, err := ask(n, key, one.request)
 			wantCode(t, what, err, one.want)

@@ -155,10 +155,10 @@ func (s *Service) dropDatabase(ctx context.Context, p tenancy.Principal, name st
 	return struct{}{}, result.Index, err
 }
 
-// inspect shows the version of a database that a strong read sees now, if the principal may use the function. look runs in time slices of
+// inspect shows the version of a database that a strong read sees now, if the principal may use the permission. look runs in time slices of
 // the tenant, must not block, and should call pace regularly. Errors are *apierror.Error.
-func (s *Service) inspect(ctx context.Context, p tenancy.Principal, function tenancy.Permission, name string, look func(g *graph.Graph, pace func() error) error) error {
-	registry, err := s.gate.Registry(ctx, p, function)
+func (s *Service) inspect(ctx context.Context, p tenancy.Principal, permission tenancy.Permission, name string, look func(g *graph.Graph, pace func() error) error) error {
+	registry, err := s.gate.Registry(ctx, p, permission)
 	if err != nil {
 		return err
 	}
@@ -173,7 +173,7 @@ func (s *Service) inspect(ctx context.Context, p tenancy.Principal, function ten
 	defer pinned.Release()
 	load := s.Load(ctx, p)
 	defer load.Release()
-	load.Describe(function.Name(), database.Name)
+	load.Describe(permission.Name(), database.Name)
 	if err = load.Hold(); err == nil {
 		err = look(pinned.Graph, load.Pace)
 	}

@@ -24,7 +24,7 @@ func boundTo(t *testing.T, databases ...string) tenancy.Binding {
 
 func derive(t *testing.T, n *apitest.Node, parent string, spec keys.DerivedSpec) keys.Issued {
 	t.Helper()
-	spec.Name, spec.Functions = "agent", tenancy.EveryPermission()
+	spec.Name, spec.Permissions = "agent", tenancy.EveryPermission()
 	made, err := n.Service.Components().Keys.Derive(t.Context(), apitest.Authenticate(t, n, parent), spec, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +40,7 @@ func TestNarrowKeys_HoldOnEveryNode(t *testing.T) {
 		follower, sales := c.Follower(t), boundTo(t, "sales")
 		must(t, follower, key, "CREATE DATABASE sales")
 		operator := c.Operator(t, follower)
-		made, err := follower.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "k", Functions: tenancy.EveryPermission(), Binding: sales})
+		made, err := follower.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "k", Permissions: tenancy.EveryPermission(), Binding: sales})
 		if err != nil {
 			t.Fatal(err)
 		}

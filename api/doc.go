@@ -1,4 +1,4 @@
-// Package api is the service: everything that a caller can ask of Nexus, one method per function, without a wire format.
+// Package api is the service: everything that a caller can ask of Nexus, one method for each operation, without a wire format.
 //
 // The problem: a client may send any request to any node, but only the leader can write, leadership can move at any moment, and every
 // node must enforce the same keys and quotas. docs/ARCHITECTURE.md lists the folders that solve the parts of this. [Service] assembles

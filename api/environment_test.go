@@ -21,7 +21,7 @@ func TestNode_UsesTheClockOfItsEnvironment(t *testing.T) {
 		c := apitest.StartWith(t, 1, apitest.Options{Network: &apitest.Network{}})
 		n, expiry := c.Nodes[0], time.Now().Add(time.Second).UnixMilli()
 		account, lasting := c.Tenant(t, "ann")
-		spec := keys.Spec{Tenant: account.ID.String(), Name: "brief", Functions: tenancy.EveryPermission(), ExpiresAtMs: expiry}
+		spec := keys.Spec{Tenant: account.ID.String(), Name: "brief", Permissions: tenancy.EveryPermission(), ExpiresAtMs: expiry}
 		brief, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), spec)
 		if err != nil {
 			t.Fatal(err)

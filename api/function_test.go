@@ -24,7 +24,7 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 			t.Fatal(err)
 		}
 		made, err := leader.Service.Components().Keys.Create(t.Context(), c.Operator(t, leader), keys.Spec{
-			Tenant: account.ID.String(), Name: "k", Functions: allowed,
+			Tenant: account.ID.String(), Name: "k", Permissions: allowed,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -39,7 +39,7 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 	for _, n := range []*apitest.Node{leader, follower} {
 		for _, one := range []struct {
 			name, key, query string
-			function         tenancy.Permission
+			permission       tenancy.Permission
 			readOnly         bool
 			want             apierror.Code
 		}{
@@ -52,7 +52,7 @@ func TestCypher_AsksForTheFrontendsOwnFunction(t *testing.T) {
 			{"a write behind a union", tools, "RETURN 1 AS x UNION CREATE (a:A) RETURN 2 AS x", read, true, apierror.BadRequest},
 			{"a write in a subquery", tools, "CALL { CREATE (:A) } RETURN 1", read, true, apierror.BadRequest},
 		} {
-			_, err := ask(n, one.key, statement.Request{Query: one.query, Function: one.function, ReadOnly: one.readOnly})
+			_, err := ask(n, one.key, statement.Request{Query: one.query, Permission: one.permission, ReadOnly: one.readOnly})
 			var refused *apierror.Error
 			if errors.As(err, &refused); err == nil && one.want != "" || err != nil && (refused == nil || refused.Code != one.want) {
 				t.Errorf("%s on %s: got %v, want %q", one.name, n.Name, err, one.want)
@@ -74,7 +74,7 @@ func TestCypher_InnerQueriesNeedTheSameFunction(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "reader", Functions: reads})
+	made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "reader", Permissions: reads})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func TestCypher_FunctionsFindNothingBesideTheSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "schema", Functions: schema})
+	made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "schema", Permissions: schema})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -307,7 +307,7 @@ func heldFunctions(c connection, cluster *apitest.Cluster) {
 		if err != nil {
 			c.Fatal(err)
 		}
-		made, err := leader.Service.Components().Keys.Create(c.Context(), cluster.Operator(c, leader), keys.Spec{Tenant: tenant, Name: "k", Functions: allowed})
+		made, err := leader.Service.Components().Keys.Create(c.Context(), cluster.Operator(c, leader), keys.Spec{Tenant: tenant, Name: "k", Permissions: allowed})
 		if err != nil {
 			c.Fatal(err)
 		}
@@ -390,7 +390,7 @@ func heldIdle(c connection, cluster *apitest.Cluster) {
 func heldRevoked(c connection, cluster *apitest.Cluster) {
 	leader := cluster.Leader(c)
 	made, err := leader.Service.Components().Keys.Create(c.Context(), cluster.Operator(c, leader), keys.Spec{
-		Tenant: apitest.Authenticate(c, leader, c.key).Tenant().String(), Name: "k", Functions: tenancy.EveryPermission(),
+		Tenant: apitest.Authenticate(c, leader, c.key).Tenant().String(), Name: "k", Permissions: tenancy.EveryPermission(),
 	})
 	if err != nil {
 		c.Fatal(err)

@@ -33,7 +33,7 @@ func TestImportStep_ChecksStatementsLikeAnyOther(t *testing.T) {
 				t.Fatal(err)
 			}
 			made, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{
-				Tenant: account.ID.String(), Name: "bound", Functions: tenancy.EveryPermission(), Binding: binding,
+				Tenant: account.ID.String(), Name: "bound", Permissions: tenancy.EveryPermission(), Binding: binding,
 			})
 			if err != nil {
 				t.Fatal(err)

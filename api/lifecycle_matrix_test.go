@@ -209,11 +209,11 @@ func newAccount(t *testing.T, n *node, c caller, permission tenancy.Permission) 
 			}
 		}
 	}
-	spec := keys.Spec{Tenant: a.tenant, Name: "k", Functions: succeeded(tenancy.OnlyPermissions(permissions...)), Binding: binding}
+	spec := keys.Spec{Tenant: a.tenant, Name: "k", Permissions: succeeded(tenancy.OnlyPermissions(permissions...)), Binding: binding}
 	a.key = succeeded(a.service.Components().Keys.Create(t.Context(), a.operator, spec)).Text
 	if c == derived || c == orphaned {
 		parent := succeeded(a.service.Authenticate(a.key))
-		a.key = succeeded(a.service.Components().Keys.Derive(t.Context(), parent, keys.DerivedSpec{Name: "k", Functions: tenancy.EveryPermission()}, nil)).Text
+		a.key = succeeded(a.service.Components().Keys.Derive(t.Context(), parent, keys.DerivedSpec{Name: "k", Permissions: tenancy.EveryPermission()}, nil)).Text
 		a.parent, a.before = parent.KeyID(), a.charged()
 	}
 	return a

@@ -58,7 +58,7 @@ func TestTimeLimit_BoundsTheWaitForAdmission(t *testing.T) {
 				leader, follower := cluster.Leader(t), cluster.Follower(t)
 				operator := cluster.Operator(t, leader)
 				tenant := succeeded(leader.Service.Components().Tenants.Create(t.Context(), operator, tenants.Spec{Name: "ann", Limits: c.limits}))
-				key := succeeded(leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: tenant.ID.String(), Name: "k", Functions: tenancy.EveryPermission()})).Text
+				key := succeeded(leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: tenant.ID.String(), Name: "k", Permissions: tenancy.EveryPermission()})).Text
 				begun := succeeded(follower.Service.Transactions().Begin(t.Context(), apitest.Authenticate(t, follower, key), transaction.TxSpec{}))
 				to := target{&node{Node: follower, http: follower.HTTP.Handler()}, network, key, begun.ID}
 				cluster.Links.Isolate(follower.Name)

@@ -123,7 +123,7 @@ func TestLoadCSV_FilesComeFromTheNodeThatWasAsked(t *testing.T) {
 
 	operator := c.Operator(t, leader)
 	reading, _ := tenancy.OnlyPermissions("cypher.read")
-	plain, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "plain", Functions: reading})
+	plain, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "plain", Permissions: reading})
 	if err != nil {
 		t.Fatal(err)
 	}

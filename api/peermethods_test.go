@@ -47,12 +47,12 @@ func TestPeerMethods_EachIsForMembersAndKnown(t *testing.T) {
 	c := apitest.StartWith(t, 1, apitest.Options{Control: apitest.StartHub(t).Settings(nil)})
 	served := c.Nodes[0].Raft.Methods()
 	for _, m := range served {
-		function, known := peerMethods[m.Name]
+		permission, known := peerMethods[m.Name]
 		if !known {
 			t.Errorf("%s is served but not in the table", m.Name)
 		}
 		want := peer.Member
-		if function == tenancy.PermissionPeerBootstrap { // from nodes that are not members yet, with a certificate of the cluster
+		if permission == tenancy.PermissionPeerBootstrap { // from nodes that are not members yet, with a certificate of the cluster
 			want = peer.Certificate
 		}
 		if m.Admission != want {
@@ -76,7 +76,7 @@ func TestPeers_TheLeaderJudgesForItself(t *testing.T) {
 		apitest.Authenticate(t, n, key)
 	}
 	operator := c.Operator(t, leader)
-	ended, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "ended", Functions: tenancy.EveryPermission()})
+	ended, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: "ended", Permissions: tenancy.EveryPermission()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,8 +46,8 @@ func (s *Service) Stats(ctx context.Context, p tenancy.Principal, database strin
 	return s.stats(ctx, p, tenancy.PermissionStatsRead, database)
 }
 
-func (s *Service) stats(ctx context.Context, p tenancy.Principal, function tenancy.Permission, database string) (stats Stats, err error) {
-	err = s.inspect(ctx, p, function, database, func(g *graph.Graph, _ func() error) error {
+func (s *Service) stats(ctx context.Context, p tenancy.Principal, permission tenancy.Permission, database string) (stats Stats, err error) {
+	err = s.inspect(ctx, p, permission, database, func(g *graph.Graph, _ func() error) error {
 		stats = statsOf(g)
 		return nil
 	})

@@ -17,11 +17,11 @@ func TestCypher_IndexesAndConstraintsNeedSchemaRead(t *testing.T) {
 	account, full := c.Tenant(t, "acme")
 	must(t, n, full, "CREATE CONSTRAINT hidden FOR (a:A) REQUIRE a.k IS UNIQUE")
 	must(t, n, full, "CREATE (:A {k: 1})")
-	functions, err := tenancy.OnlyPermissions("cypher.read", "cypher.write")
+	permissions, err := tenancy.OnlyPermissions("cypher.read", "cypher.write")
 	if err != nil {
 		t.Fatal(err)
 	}
-	limited, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "data", Functions: functions})
+	limited, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: "data", Permissions: permissions})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,11 +59,11 @@ func TestCypher_ShowAmongOtherClausesNeedsThePermissionsOfAll(t *testing.T) {
 	must(t, n, full, "CREATE INDEX hidden FOR (a:A) ON (a.k)")
 	must(t, n, full, "CREATE (:A {k: 'secret'})")
 	keyWith := func(names ...string) string {
-		functions, err := tenancy.OnlyPermissions(names...)
+		permissions, err := tenancy.OnlyPermissions(names...)
 		if err != nil {
 			t.Fatal(err)
 		}
-		key, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: names[0], Functions: functions})
+		key, err := n.Service.Components().Keys.Create(t.Context(), c.Operator(t, n), keys.Spec{Tenant: account.ID.String(), Name: names[0], Permissions: permissions})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,15 +12,15 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// Methods for the tools of agents. Each requires its tool's own function and charges a tenant one request. The cost is
+// Methods for the tools of agents. Each requires its tool's own permission and charges a tenant one request. The cost is
 // stored in charged, which may be nil. Errors are *apierror.Error.
 
 // ToolReport is what the MCP frontend reports about a finished request, for the records of the HTTP server that received it.
 type ToolReport struct {
 	// Charge is set before the tool runs.
 	Charge *admission.Charge
-	// Function is the requested function; zero if the request was for no tool, resource or prompt.
-	Function tenancy.Permission
+	// Permission is the one that the request needs; zero if the request was for no tool, resource or prompt.
+	Permission tenancy.Permission
 	// Rows is the number of rows in the answer; negative for none.
 	Rows int64
 	// Refused is nil if the request succeeded.

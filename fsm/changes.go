@@ -118,7 +118,7 @@ func (o *observer) gatewayKeys() (list []Change[tenancy.KeyRecord]) {
 		}
 		key := *side
 		number, _ := o.state.users.Get(key.UserID)
-		return &tenancy.KeyRecord{ID: key.HubID, Tenant: tenancy.IDFromNumber(number), AllowedFunctions: key.Functions, ExpiresAtMs: key.ExpiresAtMs}
+		return &tenancy.KeyRecord{ID: key.HubID, Tenant: tenancy.IDFromNumber(number), AllowedFunctions: key.Permissions, ExpiresAtMs: key.ExpiresAtMs}
 	}
 	for _, c := range changesOf(&o.copies, view) {
 		key := cmp.Or(c.Before, c.After)

@@ -181,7 +181,7 @@ func userOf(tenants ordered.Map[uint64, *tenant], record *tenancy.KeyRecord) str
 func keyRowOf(record *tenancy.KeyRecord, userID string) hivehub.KeyRow {
 	return hivehub.KeyRow{
 		KeyID: record.ID, UserID: userID, Name: record.Name, Kind: record.Kind, SecretSHA256: record.SecretSHA256,
-		Functions: record.AllowedFunctions, CreatedAtMs: record.CreatedAtMs, ExpiresAtMs: record.ExpiresAtMs, RevokedAtMs: record.RevokedAtMs,
+		Permissions: record.AllowedFunctions, CreatedAtMs: record.CreatedAtMs, ExpiresAtMs: record.ExpiresAtMs, RevokedAtMs: record.RevokedAtMs,
 	}
 }
 

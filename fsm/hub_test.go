@@ -27,7 +27,7 @@ func userRow(id string, version uint64, status tenancy.AccountStatus) hivehub.Us
 func keyRow(number int, user string) hivehub.KeyRow {
 	return hivehub.KeyRow{
 		KeyID: fmt.Sprintf("%016d", number), UserID: user, Name: "k", Kind: tenancy.KeyLive, SecretSHA256: tenancy.SecretHash{7},
-		Functions: tenancy.EveryPermission(), CreatedAtMs: testTimeMs,
+		Permissions: tenancy.EveryPermission(), CreatedAtMs: testTimeMs,
 	}
 }
 

@@ -253,7 +253,7 @@ func (b *hubBatch) applyKey(row *hivehub.KeyRow, out *HubOutcome) {
 	}
 	record = tenancy.KeyRecord{
 		AuthVersion: record.AuthVersion + 1, GraceUntilMs: record.GraceUntilMs, ID: next.KeyID, Kind: next.Kind, Name: next.Name,
-		Role: tenancy.RoleTenant, Tenant: user.tenant, SecretSHA256: next.SecretSHA256, AllowedFunctions: next.Functions,
+		Role: tenancy.RoleTenant, Tenant: user.tenant, SecretSHA256: next.SecretSHA256, AllowedFunctions: next.Permissions,
 		CreatedAtMs: next.CreatedAtMs, ExpiresAtMs: next.ExpiresAtMs, RevokedAtMs: next.RevokedAtMs, Narrowing: record.Narrowing,
 	}
 	if err := b.keys.set(&record); err != nil {

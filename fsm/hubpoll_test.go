@@ -46,7 +46,7 @@ func TestHubPoll_SurvivesARestartAndForgetsOldKeys(t *testing.T) {
 	fs := vfs.NewMem()
 	r := newRigOn(t, fs)
 	key := func(id, user string, atMs int64) hivehub.ValidatedKey {
-		return hivehub.ValidatedKey{ID: id, Hash: tenancy.SecretHash{1}, UserID: user, Functions: tenancy.EveryPermission(), ValidatedAtMs: atMs}
+		return hivehub.ValidatedKey{ID: id, Hash: tenancy.SecretHash{1}, UserID: user, Permissions: tenancy.EveryPermission(), ValidatedAtMs: atMs}
 	}
 	out := r.poll(hivehub.Poll{
 		Users:  []hivehub.UserRow{userRow("a", 1, tenancy.StatusActive), userRow("z", 1, tenancy.StatusActive)},

@@ -44,7 +44,7 @@ func (b *hubBatch) updateKey(update hivehub.KeyUpdate, out *HubOutcome) {
 	if update.Revoked {
 		next = known.Revoked(b.state.clock.logTimeMs)
 	} else {
-		next.AllowedFunctions = update.Functions
+		next.AllowedFunctions = update.Permissions
 		next.ExpiresAtMs = update.ExpiresAtMs
 		next.AuthVersion++
 	}

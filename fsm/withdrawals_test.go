@@ -323,10 +323,10 @@ func TestFork_TheHubUndoesNothingThatAnOperatorDidLater(t *testing.T) {
 func TestFork_KeepsWhatAPublishedHubHasWithdrawn(t *testing.T) {
 	r := newRig(t)
 	r.pass(1000, 1000)
-	copyOf := func(id string, functions tenancy.PermissionSet) hivehub.ValidatedKey {
-		return hivehub.ValidatedKey{ID: id, UserID: "ann", Functions: functions, ValidatedAtMs: testTimeMs}
+	copyOf := func(id string, permissions tenancy.PermissionSet) hivehub.ValidatedKey {
+		return hivehub.ValidatedKey{ID: id, UserID: "ann", Permissions: permissions, ValidatedAtMs: testTimeMs}
 	}
-	all, none := tenancy.EveryPermission(), (&hivehub.AccessKey{}).Functions()
+	all, none := tenancy.EveryPermission(), (&hivehub.AccessKey{}).Grants()
 	r.hub(hivehub.Change{Users: []hivehub.UserRow{userRow("ann", 1, tenancy.StatusActive)}})
 	ann, _ := r.account("ann")
 	record := tenantKey(numberedKey(1), ann.ID)
@@ -343,7 +343,7 @@ func TestFork_KeepsWhatAPublishedHubHasWithdrawn(t *testing.T) {
 		t.Error("the revoked key works again")
 	}
 	_, revived := r.m.Hub().ValidatedKey("hub:ended")
-	if narrowed, _ := r.m.Hub().ValidatedKey("hub:narrowed"); revived || !narrowed.Functions.Equal(none) || narrowed.ValidatedAtMs != testTimeMs {
+	if narrowed, _ := r.m.Hub().ValidatedKey("hub:narrowed"); revived || !narrowed.Permissions.Equal(none) || narrowed.ValidatedAtMs != testTimeMs {
 		t.Errorf("of the gateway's keys, the ended one is known: %t, and the narrowed one is %+v", revived, narrowed)
 	}
 	if bob, _ := r.account("bob"); bob.Status != tenancy.StatusSuspended {

@@ -116,7 +116,7 @@ func (b *clusterBatch) repeatStatus(later *laterRecord) {
 func (b *hubBatch) repeatKeyVerdicts(w *Withdrawals) {
 	var unread HubOutcome
 	for _, id := range slices.Sorted(maps.Keys(w.keys)) {
-		b.updateKey(hivehub.KeyUpdate{KeyID: id, Functions: w.keys[id].AllowedFunctions, ExpiresAtMs: w.keys[id].ExpiresAtMs}, &unread)
+		b.updateKey(hivehub.KeyUpdate{KeyID: id, Permissions: w.keys[id].AllowedFunctions, ExpiresAtMs: w.keys[id].ExpiresAtMs}, &unread)
 	}
 	for _, id := range slices.Sorted(maps.Keys(w.validated)) {
 		if _, known := b.state.hub.polls.keys.Get(id); known && w.validated[id] != nil {

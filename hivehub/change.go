@@ -108,7 +108,7 @@ type KeyRow struct {
 	KeyID, UserID, Name                   string
 	Kind                                  tenancy.KeyKind
 	SecretSHA256                          tenancy.SecretHash
-	Functions                             tenancy.PermissionSet
+	Permissions                           tenancy.PermissionSet `msgpack:"Functions"`
 	CreatedAtMs, ExpiresAtMs, RevokedAtMs int64
 }
 
@@ -117,16 +117,16 @@ var ErrKeyChangedHands = errors.New("hivehub: the key id is known with another o
 
 // rowOfKey converts a checked key.
 func rowOfKey(k *Key) KeyRow {
-	functions, _ := tenancy.PermissionSetOf(k.AllowedFunctions) // already checked; on an error, the set allows nothing
+	permissions, _ := tenancy.PermissionSetOf(k.AllowedFunctions) // already checked; on an error, the set allows nothing
 	return KeyRow{
 		KeyID: k.KeyID, UserID: k.UserID, Name: k.Name, Kind: tenancy.KeyKind(k.Environment), SecretSHA256: k.SecretSHA256,
-		Functions: functions, CreatedAtMs: unixMs(&k.CreatedAt), ExpiresAtMs: unixMs(k.ExpiresAt), RevokedAtMs: unixMs(k.RevokedAt),
+		Permissions: permissions, CreatedAtMs: unixMs(&k.CreatedAt), ExpiresAtMs: unixMs(k.ExpiresAt), RevokedAtMs: unixMs(k.RevokedAt),
 	}
 }
 
 // Equal reports whether two rows are the same.
 func (k KeyRow) Equal(other KeyRow) bool {
-	return k.Functions.Equal(other.Functions) && k.KeyID == other.KeyID && k.UserID == other.UserID && k.Name == other.Name && k.Kind == other.Kind &&
+	return k.Permissions.Equal(other.Permissions) && k.KeyID == other.KeyID && k.UserID == other.UserID && k.Name == other.Name && k.Kind == other.Kind &&
 		k.SecretSHA256 == other.SecretSHA256 && k.CreatedAtMs == other.CreatedAtMs && k.ExpiresAtMs == other.ExpiresAtMs &&
 		k.RevokedAtMs == other.RevokedAtMs
 }

@@ -50,8 +50,8 @@ func permissionOf(f tenancy.Permission) Permission {
 	return PermissionRead
 }
 
-// functionSets has the result of Functions for each subset of the permissions, with a bit for each in the SDK's order.
-var functionSets = func() (sets [1 << 4]tenancy.PermissionSet) {
+// permissionSets has the result of Grants for each subset of the permissions, with a bit for each in the SDK's order.
+var permissionSets = func() (sets [1 << 4]tenancy.PermissionSet) {
 	for subset := range sets {
 		var names []string
 		for _, f := range tenancy.Permissions() {
@@ -66,13 +66,13 @@ var functionSets = func() (sets [1 << 4]tenancy.PermissionSet) {
 	return sets
 }()
 
-// Functions returns the permissions of a tenant that the key has. A permission that the SDK does not have grants nothing.
-func (k *AccessKey) Functions() tenancy.PermissionSet {
+// Grants returns the permissions of a tenant that the key has. A permission that the SDK does not have grants nothing.
+func (k *AccessKey) Grants() tenancy.PermissionSet {
 	subset := 0
 	for bit, permission := range Permissions() {
 		if slices.Contains(k.Permissions, permission) {
 			subset |= 1 << bit
 		}
 	}
-	return functionSets[subset]
+	return permissionSets[subset]
 }

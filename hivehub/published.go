@@ -64,8 +64,8 @@ type ValidatedKey struct {
 	Hash   tenancy.SecretHash
 	UserID string
 	// HubID is the hub's id of the key.
-	HubID     string
-	Functions tenancy.PermissionSet
+	HubID       string
+	Permissions tenancy.PermissionSet `msgpack:"Functions"`
 	// ValidatedAtMs is before the hub was asked. ExpiresAtMs is the end that the hub named, 0 for none.
 	ValidatedAtMs, ExpiresAtMs int64
 }
@@ -89,7 +89,7 @@ type Update struct {
 type KeyUpdate struct {
 	// KeyID is the id in the cluster.
 	KeyID       string
-	Functions   tenancy.PermissionSet
+	Permissions tenancy.PermissionSet `msgpack:"Functions"`
 	ExpiresAtMs int64
 	Revoked     bool
 }

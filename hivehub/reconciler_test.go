@@ -107,7 +107,7 @@ func TestReconciler_PullsUsersKeysAndMovesCursorsWithThem(t *testing.T) {
 			t.Errorf("user is %+v, want plan pro, version 3 and the limits %+v", user, want)
 		}
 		key, ok := s.machine.Key(keyID)
-		if !ok || key.UserID != "u1" || !key.Functions.Absent() || key.Kind != tenancy.KeyLive {
+		if !ok || key.UserID != "u1" || !key.Permissions.Absent() || key.Kind != tenancy.KeyLive {
 			t.Errorf("key is %+v, %v, want a live key of u1 with all functions", key, ok)
 		}
 		if s.machine.Cursors() != (Cursors{"a", "k"}) || s.Status().State != StateFresh {

@@ -5,7 +5,7 @@
 //	Handler.Serve    handles one HTTP request through the SDK; there are no sessions. api/rest has authenticated and admitted
 //	                 it, and counts, times and audits it by Caller.Report (api/frontend/lifecycle)
 //	gate             hides the tools that the key may not call; a profile shortens the list further
-//	table            the tools, one row each: function, description, hints, arguments, result, implementation
+//	table            the tools, one row each: permission, description, hints, arguments, result, implementation
 //	arguments        parses arguments and checks them against the row's fields
 //	Service.Cypher   runs nearly every tool as one query, with the tool's function, charged and audited as usual
 //	memory           the agents' memory: it reads through Service.View, and writes with one query
@@ -16,7 +16,7 @@
 // that may only read. Its plan writes, so it is refused before it runs, and the agent gets the error as the tool's result.
 //
 // Invariants: only tools in the table are served. A query counts as reading by its plan, not its text. Descriptions are
-// constants without tenants' data. A key sees and calls exactly the tools of its functions.
+// constants without tenants' data. A key sees and calls exactly the tools of its permissions.
 //
 // It must never bypass the exported methods of api.Service.
 package mcp

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// gate wraps all methods. A caller lists and calls only what its functions allow; anything else looks as if it did not
+// gate wraps all methods. A caller lists and calls only what its permissions allow; anything else looks as if it did not
 // exist, unless a further OAuth scope would allow it.
 func (d *Handler) gate(next mcp.MethodHandler) mcp.MethodHandler {
 	return func(ctx context.Context, method string, request mcp.Request) (answer mcp.Result, err error) {
@@ -66,7 +66,7 @@ func granted(p tenancy.Principal, what, name string) (f tenancy.Permission, may 
 		}
 	case promptItem:
 		if name == cypherPrompt.Name {
-			return cypherPromptFunction, p.Allows(cypherPromptFunction)
+			return cypherPromptPermission, p.Allows(cypherPromptPermission)
 		}
 	}
 	return f, false
@@ -86,7 +86,7 @@ func (d *Handler) refuseUnknown(c caller, request mcp.Request) error {
 		return nil
 	}
 	f, may := d.granted(c.Principal, what, name)
-	c.Report.Function = f
+	c.Report.Permission = f
 	if may && !c.outsideScope(what, name) {
 		return nil
 	}

@@ -38,7 +38,7 @@ type Handler struct {
 	service   *api.Service
 	logger    *slog.Logger
 	embedders []embedding.Service
-	// granted returns the function of a tool, resource or prompt, and whether the caller has it.
+	// granted returns the permission of a tool, resource or prompt, and whether the caller has it.
 	granted func(p tenancy.Principal, what, name string) (f tenancy.Permission, may bool)
 	// wantsStream reports whether a request gets an event stream, whose last event is the response.
 	wantsStream func(body []byte) bool

@@ -11,7 +11,7 @@ import (
 	"github.com/hivellm/nexus/mcp/memory"
 )
 
-// database is the database of a call, with the call's function and limits.
+// database is the database of a call, with the call's permission and limits.
 type database struct {
 	work      *work
 	arguments arguments

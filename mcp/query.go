@@ -49,11 +49,11 @@ func (c caller) checkDatabase(t *tool, a arguments) error {
 	return apierror.New(apierror.BadRequest, "The URL of this connection names the database %q, but the call names another one", clip(c.database))
 }
 
-// request returns the next request of a call, with the tool's function. Only the first one is charged.
+// request returns the next request of a call, with the tool's permission. Only the first one is charged.
 func (w *work) request(a arguments) statement.Request {
 	w.requests++
 	return statement.Request{
-		Principal: w.Principal, Function: w.permission, ReadOnly: w.reads,
+		Principal: w.Principal, Permission: w.permission, ReadOnly: w.reads,
 		Database: w.database(a), DatabaseIsFixed: w.connected != "", Target: &w.Report.Database, Bookmark: a.text("bookmark"),
 		Timeout: time.Duration(a.integer("timeout_ms", 0)) * time.Millisecond,
 		Route:   route, ArrivedMs: w.ArrivedMs, Charge: w.Report.Charge, Paid: w.requests > 1, RequestID: w.RequestID, TraceID: w.TraceID,

@@ -14,7 +14,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// resource is the result of a tool without arguments, with the same function and cost.
+// resource is the result of a tool without arguments, with the same permission and cost.
 type resource struct {
 	uri, name, title, description string
 	permission                    tenancy.Permission
@@ -86,7 +86,7 @@ var cypherPrompt = mcp.Prompt{
 	Arguments:   []*mcp.PromptArgument{{Name: "question", Description: "The question to answer.", Required: false}},
 }
 
-var cypherPromptFunction = tenancy.PermissionMCPGetSchema
+var cypherPromptPermission = tenancy.PermissionMCPGetSchema
 
 const cypherPromptText = `Write one Cypher query that answers a question about a property graph.
 
@@ -110,7 +110,7 @@ func (d *Handler) addPrompts(s *mcp.Server) {
 		if len(question) > maxQuestion {
 			return nil, &jsonrpc.Error{Code: jsonrpc.CodeInvalidParams, Message: fmt.Sprintf("question is longer than %d bytes", maxQuestion)}
 		}
-		schema, err := d.runResource(ctx, cypherPromptFunction, getSchema)
+		schema, err := d.runResource(ctx, cypherPromptPermission, getSchema)
 		if err != nil {
 			return nil, err
 		}

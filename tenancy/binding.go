@@ -159,8 +159,8 @@ func (b Binding) limit(bits permissionBits) permissionBits {
 // Permits reports whether a key with the binding can have a permission.
 func (b Binding) Permits(f Permission) bool { return b.limit(tenantBits).has(f) }
 
-// CheckFunctions returns an error if a set lists a permission that would reach past the binding.
-func (b Binding) CheckFunctions(set PermissionSet) error {
+// CheckPermissions returns an error if a set lists a permission that would reach past the binding.
+func (b Binding) CheckPermissions(set PermissionSet) error {
 	for _, name := range set.names {
 		if f, _ := LookupPermission(name); set.bits.has(f) && !b.limit(set.bits).has(f) {
 			return fmt.Errorf("%q cannot be granted to a key that is bound to %s", name, b.describe())

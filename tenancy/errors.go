@@ -27,16 +27,16 @@ var (
 )
 
 // PermissionNotAllowedError names the permission that a key lacks. It matches ErrPermissionNotAllowed.
-type PermissionNotAllowedError struct{ Function Permission }
+type PermissionNotAllowedError struct{ Permission Permission }
 
 // Error implements error.
 func (e *PermissionNotAllowedError) Error() string {
-	return fmt.Sprintf("the API key does not have the permission %s", e.Function)
+	return fmt.Sprintf("the API key does not have the permission %s", e.Permission)
 }
 
 // APIError implements apierror.Coded.
 func (e *PermissionNotAllowedError) APIError() *apierror.Error {
-	return &apierror.Error{Code: apierror.FunctionNotAllowed, Detail: apierror.Sentence(e.Error()), Function: e.Function.Name()}
+	return &apierror.Error{Code: apierror.FunctionNotAllowed, Detail: apierror.Sentence(e.Error()), Function: e.Permission.Name()}
 }
 
 // Is matches ErrPermissionNotAllowed.

@@ -28,8 +28,8 @@ type Staleness struct {
 //	CheckFreshness     503
 //	CheckTenant        403
 //	(the frontend's route  404, 405)
-//	CheckFunction      403, for the route's permission; for PermissionByPlan once the plan is known
-//	CheckControlPlane  403, with each CheckFunction: no contact with the hub for too long
+//	CheckPermission    403, for the route's permission; for PermissionByPlan once the plan is known
+//	CheckControlPlane  403, with each CheckPermission: no contact with the hub for too long
 //	(the frontend's body size 413)
 //	(the frontend's body shape 400, Prepare 400, the plan's permission 403)
 //	quota              429, last, so that only requests that pass everything else are charged
@@ -156,10 +156,10 @@ func (Gate) CheckTenant(directory Directory, principal Principal) error {
 	return nil
 }
 
-// CheckFunction returns a [*PermissionNotAllowedError] if the principal lacks the permission.
-func (Gate) CheckFunction(principal Principal, function Permission) error {
-	if !principal.Allows(function) {
-		return &PermissionNotAllowedError{Function: function}
+// CheckPermission returns a [*PermissionNotAllowedError] if the principal lacks the permission.
+func (Gate) CheckPermission(principal Principal, permission Permission) error {
+	if !principal.Allows(permission) {
+		return &PermissionNotAllowedError{Permission: permission}
 	}
 	return nil
 }
@@ -170,23 +170,23 @@ type ControlRule struct{ RefuseReads, RefuseWrites bool }
 
 // CheckControlPlane returns ErrControlPlaneExpired if the account's rule refuses the permission. PermissionHealthRead is never
 // refused.
-func (Gate) CheckControlPlane(rule ControlRule, function Permission) error {
+func (Gate) CheckControlPlane(rule ControlRule, permission Permission) error {
 	refused := rule.RefuseReads
-	if function.Writes() {
+	if permission.Writes() {
 		refused = rule.RefuseWrites
 	}
-	if !refused || function == PermissionHealthRead {
+	if !refused || permission == PermissionHealthRead {
 		return nil
 	}
 	return ErrControlPlaneExpired
 }
 
-// Admit combines CheckTenant and CheckFunction.
-func (g Gate) Admit(directory Directory, principal Principal, function Permission) error {
+// Admit combines CheckTenant and CheckPermission.
+func (g Gate) Admit(directory Directory, principal Principal, permission Permission) error {
 	if err := g.CheckTenant(directory, principal); err != nil {
 		return err
 	}
-	return g.CheckFunction(principal, function)
+	return g.CheckPermission(principal, permission)
 }
 
 // principalIn is PrincipalOf with the account from the directory.

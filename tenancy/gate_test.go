@@ -182,9 +182,9 @@ func TestPrincipal_SaysWhoItIs(t *testing.T) {
 func TestGate_Admit(t *testing.T) {
 	h := newHouse(t)
 	for _, c := range []struct {
-		key      string
-		function Permission
-		want     error
+		key        string
+		permission Permission
+		want       error
 	}{
 		{"t1", PermissionCypherRead, nil}, {"t1", PermissionMCPUpsertGraph, nil}, {"t1", PermissionAnyKey, nil}, {"t1", PermissionHealthRead, nil},
 		{"t1", PermissionKeyRead, ErrPermissionNotAllowed}, {"t1", PermissionByPlan, ErrPermissionNotAllowed},
@@ -197,13 +197,13 @@ func TestGate_Admit(t *testing.T) {
 		{"op", PermissionCypherRead, ErrPermissionNotAllowed}, {"op", PermissionMCPReadCypher, ErrPermissionNotAllowed}, {"op", PermissionStatsRead, ErrPermissionNotAllowed},
 		{"op listed", PermissionKeyRead, nil}, {"op listed", PermissionCypherRead, ErrPermissionNotAllowed}, {"op listed", PermissionHealthRead, ErrPermissionNotAllowed},
 	} {
-		err := Gate{}.Admit(h, principalNamed(t, h, c.key), c.function)
+		err := Gate{}.Admit(h, principalNamed(t, h, c.key), c.permission)
 		if !errors.Is(err, c.want) || (err == nil) != (c.want == nil) {
-			t.Errorf("%s for %s: got %v, want %v", c.key, c.function, err, c.want)
+			t.Errorf("%s for %s: got %v, want %v", c.key, c.permission, err, c.want)
 		}
 		var refused *PermissionNotAllowedError
-		if c.want == ErrPermissionNotAllowed && (!errors.As(err, &refused) || refused.Function != c.function) {
-			t.Errorf("%s for %s: got %v, want an error that names the function", c.key, c.function, err)
+		if c.want == ErrPermissionNotAllowed && (!errors.As(err, &refused) || refused.Permission != c.permission) {
+			t.Errorf("%s for %s: got %v, want an error that names the function", c.key, c.permission, err)
 		}
 	}
 	if err := (Gate{}).Admit(h, Principal{}, PermissionAnyKey); err != ErrAuthenticationRequired {

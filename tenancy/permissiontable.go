@@ -83,7 +83,7 @@ var (
 	PermissionMCPTenantUsage   = Permission{57} // mcp.tenant_usage
 )
 
-// Functions that keys cannot have: for the hub's events, and for calls between nodes.
+// Permissions that keys cannot have: for the hub's events, and for calls between nodes.
 var (
 	PermissionHiveHubEvents = Permission{58} // hivehub.events
 	PermissionPeerRaft      = Permission{59} // peer.raft

@@ -20,12 +20,12 @@ import (
 var rewrite = flag.Bool("rewrite", false, "write golden files that do not exist yet")
 
 func sampleKey() *KeyRecord {
-	functions, err := OnlyPermissions("tx", "cypher.read", "future.function")
+	permissions, err := OnlyPermissions("tx", "cypher.read", "future.function")
 	if err != nil {
 		panic(err)
 	}
 	return &KeyRecord{
-		AuthVersion: 3, CreatedAtMs: 1_790_000_000_000, ExpiresAtMs: 1_800_000_000_000, AllowedFunctions: functions,
+		AuthVersion: 3, CreatedAtMs: 1_790_000_000_000, ExpiresAtMs: 1_800_000_000_000, AllowedFunctions: permissions,
 		GraceUntilMs: 1_795_000_060_000, ID: "0123456789ABCDef", Kind: KeyLive, Name: "agent é", RevokedAtMs: 1_795_000_000_000,
 		Role: RoleTenant, SecretSHA256: hashSecret("golden"), Tenant: IDFromNumber(300),
 	}

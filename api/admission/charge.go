@@ -94,7 +94,7 @@ func (g *Gate) ChargeMore(ctx context.Context, p tenancy.Principal, writes bool,
 	return err
 }
 
-// spend returns what was charged, nil for nothing. Only tenants get here: operators have no function that is charged.
+// spend returns what was charged, nil for nothing. Only tenants get here: operators have no permission that is charged.
 func (g *Gate) spend(ctx context.Context, p tenancy.Principal, writes bool) (*Cost, error) {
 	t, err := g.config.Meter.Tenant(p.Tenant())
 	if err != nil {

@@ -2,7 +2,7 @@
 //
 //	Gate.Authenticate   turns a credential into a principal: 401 for an invalid key, 503 if this node can no longer judge
 //	                    keys, 403 for a suspended tenant
-//	Gate.Check          the only place that checks a function: the key must have it, and the control plane must allow it
+//	Gate.Check          the only place that checks a permission: the key must have it, and the control plane must allow it
 //	Gate.Forwarded      the leader's own check of a request that another node authenticated
 //	Gate.Reauthorize    the principal, as it is now, of a key that this node admitted earlier
 //	Gate.Recheck        checks an admitted principal again, with a newer registry

@@ -77,16 +77,16 @@ func (g *Gate) Authenticate(credential tenancy.Credential) (tenancy.Principal, e
 	return principal, nil
 }
 
-// observing lists the functions by which an operator looks at a node. None changes anything or reads a tenant's graph.
+// observing lists the permissions by which an operator looks at a node. None changes anything or reads a tenant's graph.
 var observing = map[tenancy.Permission]bool{
 	tenancy.PermissionHealthRead: true, tenancy.PermissionMetricsRead: true, tenancy.PermissionClusterRead: true, tenancy.PermissionAuditAdmin: true,
 }
 
 // Observer is the exception to R5, for a request that Authenticate has refused as stale: by the keys that this node knew
-// last, an operator may still look at it. The principal must be used for that function only.
-func (g *Gate) Observer(credential string, function tenancy.Permission) (tenancy.Principal, bool) {
+// last, an operator may still look at it. The principal must be used for that permission only.
+func (g *Gate) Observer(credential string, permission tenancy.Permission) (tenancy.Principal, bool) {
 	principal, err := g.rules.Authenticate(g.config.Machine.Registry(), tenancy.ParseCredential(credential), g.config.Node.NowMs())
-	if err != nil || !principal.Operator() || !observing[function] {
+	if err != nil || !principal.Operator() || !observing[permission] {
 		return tenancy.Principal{}, false
 	}
 	return principal, true
@@ -159,24 +159,24 @@ func (g *Gate) staleness() tenancy.Staleness {
 	return tenancy.Staleness{Ms: int64(age / time.Millisecond), Known: known}
 }
 
-// Allow checks that the principal may use a function. Errors are *apierror.Error.
-func (g *Gate) Allow(p tenancy.Principal, function tenancy.Permission) error {
-	if err := g.Check(p, function); err != nil {
+// Allow checks that the principal may use a permission. Errors are *apierror.Error.
+func (g *Gate) Allow(p tenancy.Principal, permission tenancy.Permission) error {
+	if err := g.Check(p, permission); err != nil {
 		return g.Explain(err)
 	}
 	return nil
 }
 
-// Check is the only place that checks a function: the key must have it, and the control plane must allow it.
-func (g *Gate) Check(p tenancy.Principal, function tenancy.Permission) error {
-	if err := g.rules.CheckFunction(p, function); err != nil {
+// Check is the only place that checks a permission: the key must have it, and the control plane must allow it.
+func (g *Gate) Check(p tenancy.Principal, permission tenancy.Permission) error {
+	if err := g.rules.CheckPermission(p, permission); err != nil {
 		return err
 	}
-	return g.CheckControl(p, function)
+	return g.CheckControl(p, permission)
 }
 
 // CheckControl refuses what may not continue because the control plane has been out of contact for too long.
-func (g *Gate) CheckControl(p tenancy.Principal, function tenancy.Permission) error {
+func (g *Gate) CheckControl(p tenancy.Principal, permission tenancy.Permission) error {
 	if g.config.Control == nil || p.Tenant().IsZero() {
 		return nil
 	}
@@ -184,7 +184,7 @@ func (g *Gate) CheckControl(p tenancy.Principal, function tenancy.Permission) er
 	if !ok {
 		return nil // the caller will find that the tenant is gone
 	}
-	err := g.rules.CheckControlPlane(g.config.Control.Rule(account, p.HubKeyID()), function)
+	err := g.rules.CheckControlPlane(g.config.Control.Rule(account, p.HubKeyID()), permission)
 	if err != nil {
 		g.config.Control.Refused()
 	}
@@ -226,24 +226,24 @@ func (g *Gate) principalAgain(registry *fsm.Registry, keyID string, authVersion 
 
 // Recheck checks again, with a newer registry, a principal that was admitted earlier. A strong read calls it once this node
 // has caught up, so a revoked key reads nothing on any node, however late the node hears of the revocation.
-func (g *Gate) Recheck(registry *fsm.Registry, keyID string, authVersion uint64, function tenancy.Permission) error {
+func (g *Gate) Recheck(registry *fsm.Registry, keyID string, authVersion uint64, permission tenancy.Permission) error {
 	principal, err := g.principalAgain(registry, keyID, authVersion)
 	if err != nil {
 		return err
 	}
-	return g.rules.Admit(registry, principal, function)
+	return g.rules.Admit(registry, principal, permission)
 }
 
-// Registry returns the registry as a strong read sees it, if the principal may use the function. Errors are *apierror.Error.
-func (g *Gate) Registry(ctx context.Context, p tenancy.Principal, function tenancy.Permission) (*fsm.Registry, error) {
-	if err := g.Check(p, function); err != nil {
+// Registry returns the registry as a strong read sees it, if the principal may use the permission. Errors are *apierror.Error.
+func (g *Gate) Registry(ctx context.Context, p tenancy.Principal, permission tenancy.Permission) (*fsm.Registry, error) {
+	if err := g.Check(p, permission); err != nil {
 		return nil, g.Explain(err)
 	}
 	if err := g.config.Leader.CatchUp(ctx); err != nil {
 		return nil, g.Explain(err)
 	}
 	registry := g.config.Machine.Registry()
-	if err := g.Recheck(registry, p.KeyID(), p.AuthVersion(), function); err != nil {
+	if err := g.Recheck(registry, p.KeyID(), p.AuthVersion(), permission); err != nil {
 		return nil, g.Explain(err)
 	}
 	return registry, nil

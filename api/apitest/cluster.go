@@ -239,7 +239,7 @@ func (c *Cluster) TenantWith(t testing.TB, spec tenants.Spec) (account tenancy.A
 		t.Fatal(err)
 	}
 	made, err := leader.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{
-		Tenant: account.ID.String(), Name: spec.Name, Functions: tenancy.EveryPermission(),
+		Tenant: account.ID.String(), Name: spec.Name, Permissions: tenancy.EveryPermission(),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -28,7 +28,7 @@ type Record struct {
 	Time time.Time
 	// TenantID and KeyID are "" if there is none: operators have no tenant, unknown keys no id.
 	TenantID, KeyID string
-	// Function is the name of the requested function.
+	// Function is the name of the requested permission.
 	Function string
 	Outcome  Outcome
 	// Code is the error code, "" for OK.

@@ -38,8 +38,8 @@ func (w *world) want(driver neo4j.Driver, query, part string) {
 }
 
 // driverOf connects with a new key of a tenant.
-func (w world) driverOf(n *apitest.Node, tenant string, functions tenancy.PermissionSet) neo4j.Driver {
-	key, err := n.Service.Components().Keys.Create(w.context, w.cluster.Operator(w.t, n), keys.Spec{Tenant: tenant, Name: "k", Functions: functions})
+func (w world) driverOf(n *apitest.Node, tenant string, permissions tenancy.PermissionSet) neo4j.Driver {
+	key, err := n.Service.Components().Keys.Create(w.context, w.cluster.Operator(w.t, n), keys.Spec{Tenant: tenant, Name: "k", Permissions: permissions})
 	w.must(err)
 	w.key = key.Text
 	apitest.Authenticate(w.t, n, w.key)

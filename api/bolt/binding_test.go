@@ -18,7 +18,7 @@ func TestBoundKey_HasItsHomeDatabase(t *testing.T) {
 	owner := w.driver("bolt", follower)
 	w.run(owner, "CREATE DATABASE sales")
 	sales, _ := tenancy.NewBinding([]string{"sales"}, "")
-	made, err := follower.Service.Components().Keys.Derive(w.context, apitest.Authenticate(t, follower, w.key), keys.DerivedSpec{Name: "k", Functions: tenancy.EveryPermission(), Binding: sales}, nil)
+	made, err := follower.Service.Components().Keys.Derive(w.context, apitest.Authenticate(t, follower, w.key), keys.DerivedSpec{Name: "k", Permissions: tenancy.EveryPermission(), Binding: sales}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -64,7 +64,7 @@ func TestSession_FollowsItsTenantBetweenCells(t *testing.T) {
 	}
 
 	wrong, _ := w.dial(0, 0, 0, 5)
-	revoked, err := cells["east"].Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, cells["east"]), keys.Spec{Tenant: tenant.String(), Name: "k", Functions: tenancy.EveryPermission()})
+	revoked, err := cells["east"].Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, cells["east"]), keys.Spec{Tenant: tenant.String(), Name: "k", Permissions: tenancy.EveryPermission()})
 	if err != nil {
 		t.Fatal(err)
 	}

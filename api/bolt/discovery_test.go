@@ -56,7 +56,7 @@ func TestDiscovery_AnswersForTheKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		made, err := leader.Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, leader), keys.Spec{Tenant: tenant, Name: permissions, Functions: only})
+		made, err := leader.Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, leader), keys.Spec{Tenant: tenant, Name: permissions, Permissions: only})
 		if err != nil {
 			t.Fatal(err)
 		}

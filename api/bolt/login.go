@@ -148,7 +148,7 @@ func (s *session) openKey() string {
 	return key.Reveal()
 }
 
-// renew checks the session's key again, since it may have been revoked or have lost functions.
+// renew checks the session's key again, since it may have been revoked or have lost permissions.
 func (s *session) renew() error {
 	principal, err := s.reauthenticate()
 	if refused, ok := errors.AsType[*apierror.Error](err); ok && refused.Code == apierror.InvalidToken {

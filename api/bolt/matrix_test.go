@@ -76,14 +76,14 @@ func (m *matrix) newKey(spec keys.Spec) keys.Issued {
 	return made
 }
 
-func (m *matrix) keyWith(functions []tenancy.Permission) string {
+func (m *matrix) keyWith(permissions []tenancy.Permission) string {
 	var names []string
-	for _, f := range functions {
+	for _, f := range permissions {
 		names = append(names, f.Name())
 	}
 	only, err := tenancy.OnlyPermissions(names...)
 	m.must(err)
-	return m.newKey(keys.Spec{Tenant: m.tenant, Functions: only}).Text
+	return m.newKey(keys.Spec{Tenant: m.tenant, Permissions: only}).Text
 }
 
 func (m *matrix) loginWith(key string) *rawClient {
@@ -93,7 +93,7 @@ func (m *matrix) loginWith(key string) *rawClient {
 
 // losers returns a key and a tenant's key that are valid until lose is called.
 func (m *matrix) losers(name string) (revoked, suspended string, lose func()) {
-	key := m.newKey(keys.Spec{Tenant: m.tenant, Functions: tenancy.EveryPermission()})
+	key := m.newKey(keys.Spec{Tenant: m.tenant, Permissions: tenancy.EveryPermission()})
 	account, suspended := m.cluster.Tenant(m.t, name)
 	return key.Text, suspended, func() {
 		_, err := m.node.Service.Components().Keys.Revoke(m.context, m.operator, key.Record.ID)

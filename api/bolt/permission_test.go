@@ -39,7 +39,7 @@ func TestPermissions_AreThoseOfTheKey(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		made, err := n.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: tenant.Tenant().String(), Name: granted.Name(), Functions: only})
+		made, err := n.Service.Components().Keys.Create(t.Context(), operator, keys.Spec{Tenant: tenant.Tenant().String(), Name: granted.Name(), Permissions: only})
 		if err != nil {
 			t.Fatal(err)
 		}

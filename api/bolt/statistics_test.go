@@ -167,7 +167,7 @@ func TestStatistics_BelongToOneDatabaseAndRankAcrossTenants(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	narrow, err := n.Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, n), keys.Spec{Tenant: big.ID.String(), Name: "k", Functions: reader})
+	narrow, err := n.Service.Components().Keys.Create(t.Context(), w.cluster.Operator(t, n), keys.Spec{Tenant: big.ID.String(), Name: "k", Permissions: reader})
 	if err != nil {
 		t.Fatal(err)
 	}

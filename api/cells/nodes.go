@@ -210,7 +210,7 @@ func (n *nodes) drained(ctx context.Context, id tenancy.ID) bool {
 // reads counts the reads that clients of this node have had running since before the hold.
 func (n *nodes) reads(id tenancy.ID) (count int) {
 	for _, q := range n.Running.List() {
-		if q.Tenant == id && !q.Forwarded && !q.Function.Writes() && time.Since(q.Started) > readsAfter {
+		if q.Tenant == id && !q.Forwarded && !q.Permission.Writes() && time.Since(q.Started) > readsAfter {
 			count++
 		}
 	}

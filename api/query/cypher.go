@@ -86,7 +86,7 @@ func (e *Engine) charge(ctx context.Context, request statement.Request, writes b
 	if request.Paid {
 		return nil
 	}
-	if writes && request.Function.Erases() {
+	if writes && request.Permission.Erases() {
 		return e.gate.ChargeEssential(ctx, request.Principal, request.Charge)
 	}
 	return e.gate.Charge(ctx, request.Principal, writes, request.Charge)

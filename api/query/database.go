@@ -79,7 +79,7 @@ func (e *Engine) alterDatabase(ctx context.Context, in statement.Input, query *c
 		return statement.Summary{}, err
 	}
 	in.Database = command.Name
-	in.Function = tenancy.PermissionDatabaseWrite
+	in.Permission = tenancy.PermissionDatabaseWrite
 	in.Query = "CALL " + cypher.SetCaptureProcedure + "('" + command.Capture.String() + "')"
 	in.Parameters = nil
 	summary := statement.Summary{Node: e.node.Self().Name, Leader: e.leader.Name(), Consistency: statement.Strong}

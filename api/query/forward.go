@@ -66,16 +66,16 @@ type HopMore struct {
 // Extension implements peer.Extended.
 func (r *Hop) Extension() any { return &r.More }
 
-// permission returns the permission that the request names, or the zero Function if the plan determines it.
+// permission returns the permission that the request names, or the zero Permission if the plan determines it.
 func (r *Hop) permission() (tenancy.Permission, error) {
 	if r.Function == "" {
 		return tenancy.Permission{}, nil
 	}
-	function, known := tenancy.LookupPermission(r.Function)
+	permission, known := tenancy.LookupPermission(r.Function)
 	if !known {
 		return tenancy.Permission{}, apierror.New(apierror.NotFound, "This node does not know the permission %q", r.Function)
 	}
-	return function, nil
+	return permission, nil
 }
 
 func encodeHop(ctx context.Context, r *statement.Run, id command.RequestID, term uint64) ([]byte, error) {
@@ -86,7 +86,7 @@ func encodeHop(ctx context.Context, r *statement.Run, id command.RequestID, term
 	}
 	return peer.Marshal(&Hop{
 		Term: term, ID: id, KeyID: q.Principal.KeyID(), AuthVersion: q.Principal.AuthVersion(),
-		Function: q.Function.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: statement.Strong,
+		Function: q.Permission.Name(), ReadOnly: q.ReadOnly, Query: q.Query, Parameters: parameters, Database: q.Database, Consistency: statement.Strong,
 		TimeoutMs: remaining(ctx).Milliseconds(), IdempotencyKey: q.IdempotencyKey, Route: q.Route, ArrivedMs: q.ArrivedMs,
 		More: HopMore{q.Format, forward.EncodeMetadata(q.Metadata), q.Files.Origin(), q.RequestID, q.TraceID, q.Migration, q.DatabaseID, lifecycle.TraceParentOf(ctx)},
 	})

@@ -57,7 +57,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 	if err != nil {
 		return statement.Summary{}, err
 	}
-	function, err := remote.permission()
+	permission, err := remote.permission()
 	if err != nil {
 		return statement.Summary{}, err
 	}
@@ -73,7 +73,7 @@ func (e *Engine) runRemote(ctx context.Context, from string, remote Hop, held bo
 		defer e.remoteWrites.remove(remote.ID, nil)
 	}
 	ctx, r, err := e.preparer.Prepare(ctx, statement.Input{Forwarded: true, From: from, Files: files, Migration: remote.More.Migration, Request: statement.Request{
-		Principal: principal, Function: function, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
+		Principal: principal, Permission: permission, ReadOnly: remote.ReadOnly, Query: remote.Query, Parameters: parameters, Database: remote.Database,
 		Consistency: remote.Consistency, Timeout: time.Duration(remote.TimeoutMs) * time.Millisecond,
 		IdempotencyKey: remote.IdempotencyKey, Route: remote.Route, ArrivedMs: remote.ArrivedMs, Format: remote.More.Format,
 		Metadata: forward.DecodeMetadata(remote.More.Metadata), DatabaseID: remote.More.DatabaseID,

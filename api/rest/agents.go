@@ -81,8 +81,8 @@ func (s *Server) agents(c *call) error {
 	err = s.config.Agents(c.response, c.request.WithContext(recorded.Trace(c.request.Context())), Agent{
 		Principal: c.principal, RequestID: c.requestID, TraceID: recorded.Parent.TraceID(), ArrivedMs: c.arrivedMs, Body: text, Report: &report, Load: c.load,
 	})
-	if !report.Function.IsZero() {
-		recorded.OnPlan(report.Function)
+	if !report.Permission.IsZero() {
+		recorded.OnPlan(report.Permission)
 	}
 	if refused, ok := errors.AsType[*apierror.Error](err); ok {
 		return refused

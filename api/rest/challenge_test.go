@@ -54,7 +54,7 @@ func TestOAuth_ChallengesLeadToTheIssuer(t *testing.T) {
 
 	all := token(w.tenantA, "nexus.write key.derive key.write backup")
 	for _, r := range rest.Routes {
-		if r.Function().Administrative() || strings.HasPrefix(r.Path(), "/keys/derived") {
+		if r.Permission().Administrative() || strings.HasPrefix(r.Path(), "/keys/derived") {
 			w.refused(w.do(r.Method(), r.Path(), all, ""), 403, "FUNCTION_NOT_ALLOWED")
 		}
 	}

@@ -73,7 +73,7 @@ func testKeyBoundToADatabase(t *testing.T, w *world) {
 	w.want(w.do("DELETE", open, w.keyA, ""), 204)
 
 	for _, r := range rest.Routes {
-		if r.Function().Administrative() || r.Function().Authenticator() != tenancy.ByKey {
+		if r.Permission().Administrative() || r.Permission().Authenticator() != tenancy.ByKey {
 			continue
 		}
 		s, _ := samples(w, r.Method(), r.Path())

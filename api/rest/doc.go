@@ -2,12 +2,12 @@
 //
 // A walk:
 //
-//	routes             the only table {method, path, function, handler, doc}; nothing else is served (LAW 5)
+//	routes             the only table {method, path, permission, handler, doc}; nothing else is served (LAW 5)
 //	(package types)    the bodies of requests and responses, shared with the Go client and the command line
 //	referenceOf        /openapi.json, from that table; the tests hold each request and response against it
 //	Server.admit       X-Request-Id → authenticate 401 → freshness 503 → tenant 403, before routing
 //	 (echo's router)   404, 405
-//	Server.serve       function 403 → body size 413 → rate 429 → parameters 400 → the handler: body format 400 → the service
+//	Server.serve       permission 403 → body size 413 → rate 429 → parameters 400 → the handler: body format 400 → the service
 //	strict.go          refuses the parameters, headers and bodies that a route does not have
 //	retry.go           honours Idempotency-Key on every route
 //	…Handlers          a type for each subject, in the file of its name: tenants, keys, restores, cells, plans, cluster, …

@@ -20,11 +20,11 @@ func Reference() ([]byte, error) { return referenceOf(routes, "test").JSON() }
 
 type Route = route
 
-func (r route) Method() string               { return r.method }
-func (r route) Path() string                 { return r.path }
-func (r route) Function() tenancy.Permission { return r.permission }
-func (r route) Doc() openapi.Operation       { return r.doc }
-func (r route) HasHandler() bool             { return r.handle != nil }
+func (r route) Method() string                 { return r.method }
+func (r route) Path() string                   { return r.path }
+func (r route) Permission() tenancy.Permission { return r.permission }
+func (r route) Doc() openapi.Operation         { return r.doc }
+func (r route) HasHandler() bool               { return r.handle != nil }
 
 func (s *Server) Echo() *echo.Echo                   { return s.echo }
 func (s *Server) InFlight() chan struct{}            { return s.inFlight }

@@ -128,12 +128,12 @@ func readKeySpec(o *body.Object) keys.Spec {
 	case !spec.Operator && spec.Tenant == "":
 		o.Refuse("tenant_id", "is required for a tenant key")
 	}
-	spec.Functions, spec.Binding = readFunctions(o, request.AllowedFunctions, role), readBinding(o, request.Databases, request.Scope)
+	spec.Permissions, spec.Binding = readPermissions(o, request.AllowedFunctions, role), readBinding(o, request.Databases, request.Scope)
 	spec.Binding = readRestriction(o, spec.Binding, request.DataRole, request.Attributes, tenancy.DefaultDatabase)
 	if spec.Operator && !spec.Binding.IsZero() {
 		o.Refuse("role", "must be \"tenant\" for a key with databases, a scope or a data role")
 	}
-	if err := spec.Binding.CheckFunctions(spec.Functions); err != nil {
+	if err := spec.Binding.CheckPermissions(spec.Permissions); err != nil {
 		o.Refuse("allowed_functions", "is invalid: %s", err)
 	}
 	spec.HubPermissions = readHubPermissions(o, &request)
@@ -185,20 +185,20 @@ func readBinding(o *body.Object, databases []string, scope *string) tenancy.Bind
 	return binding
 }
 
-// readFunctions converts the field allowed_functions; nil is absent.
-func readFunctions(o *body.Object, list []string, role tenancy.Role) tenancy.PermissionSet {
+// readPermissions converts the field allowed_functions; nil is absent.
+func readPermissions(o *body.Object, list []string, role tenancy.Role) tenancy.PermissionSet {
 	var names *[]string
 	if list != nil {
 		names = &list
 	}
-	functions, err := tenancy.PermissionSetOf(names)
+	permissions, err := tenancy.PermissionSetOf(names)
 	if err == nil {
-		err = functions.CheckFor(role)
+		err = permissions.CheckFor(role)
 	}
 	if err != nil {
 		o.Refuse("allowed_functions", "is invalid: %s", err)
 	}
-	return functions
+	return permissions
 }
 
 // parseTime returns the value of a field in Unix milliseconds, 0 if it is empty.
@@ -253,7 +253,7 @@ func (h keyHandlers) derive(c *call) error {
 		o.Decode(&request)
 		spec = keys.DerivedSpec{
 			Name: request.Name, Lifetime: time.Duration(request.LifetimeSeconds) * time.Second,
-			Functions: readFunctions(o, request.AllowedFunctions, tenancy.RoleTenant), Binding: readBinding(o, request.Databases, request.Scope),
+			Permissions: readPermissions(o, request.AllowedFunctions, tenancy.RoleTenant), Binding: readBinding(o, request.Databases, request.Scope),
 		}
 		spec.Binding = readRestriction(o, spec.Binding, request.DataRole, request.Attributes, c.principal.Binding().Home())
 	})

@@ -389,7 +389,7 @@ func testLaw5(t *testing.T, w *world) {
 		if !ok {
 			t.Fatalf("%s %s is served but not in the table", r.Method, r.Path)
 		}
-		if row.Function().Authenticator() == tenancy.ByHubSignature {
+		if row.Permission().Authenticator() == tenancy.ByHubSignature {
 			checked += w.walkSigned(row)
 			continue
 		}
@@ -454,7 +454,7 @@ func (w *world) walkSigned(r rest.Route) (checked int) {
 
 func TestRoutes_EachHasAFunctionOfAKey(t *testing.T) {
 	for _, r := range rest.Routes {
-		if r.Function().IsZero() || (r.Function().Authenticator() != tenancy.ByKey && r.Function().Authenticator() != tenancy.ByHubSignature) || !r.HasHandler() {
+		if r.Permission().IsZero() || (r.Permission().Authenticator() != tenancy.ByKey && r.Permission().Authenticator() != tenancy.ByHubSignature) || !r.HasHandler() {
 			t.Errorf("%s %s has no handler, or no function that a key or a signature can grant", r.Method(), r.Path())
 		}
 	}
@@ -510,7 +510,7 @@ func (w *world) walk(r rest.Route) (checked int) {
 		return checked + 1
 	}
 	// SECURITY.md: without backup and key.write, an operator gets no data, nor a key or token that leads to it.
-	if f := functionOf(r); f.Administrative() && f != tenancy.PermissionBackup && f != tenancy.PermissionKeyWrite {
+	if f := permissionOf(r); f.Administrative() && f != tenancy.PermissionBackup && f != tenancy.PermissionKeyWrite {
 		if found := wayToData.FindString(allowed.Body.String()); found != "" {
 			w.t.Errorf("%s %s shows %q to a key with only %s", r.Method(), r.Path(), found, f.Name())
 		}
@@ -523,7 +523,7 @@ func (w *world) walk(r rest.Route) (checked int) {
 
 // cells lists the callers that a route must refuse.
 func (w *world) cells(r rest.Route) []cell {
-	needs := functionOf(r)
+	needs := permissionOf(r)
 	rights := w.rights(needs)
 	revoked := w.key(rights.body(nil)).text("key")
 	w.want(w.do("POST", "/admin/keys/"+keyID(revoked)+"/revoke", w.operator, ""), 200)
@@ -562,11 +562,11 @@ func (w *world) cells(r rest.Route) []cell {
 }
 
 // functionOf returns the function that a route's sample needs.
-func functionOf(r rest.Route) tenancy.Permission {
-	if r.Function() == tenancy.PermissionByPlan {
+func permissionOf(r rest.Route) tenancy.Permission {
+	if r.Permission() == tenancy.PermissionByPlan {
 		return tenancy.PermissionCypherWrite
 	}
-	return r.Function()
+	return r.Permission()
 }
 
 // rights describes the keys that can have a function: the JSON field of their owner, and their kind.
@@ -603,7 +603,7 @@ func (w *world) allBut(f tenancy.Permission) (names []string) {
 
 // exactly creates a key with only a route's function.
 func (w *world) exactly(r rest.Route) string {
-	f := functionOf(r)
+	f := permissionOf(r)
 	only := []string{f.Name()}
 	if f == tenancy.PermissionAnyKey {
 		only = []string{}

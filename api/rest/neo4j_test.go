@@ -48,7 +48,7 @@ func neo4jSample(path string) sample {
 // neo4jRefusal returns the status and code that a caller gets. A statement is refused with Neo4j's status.
 func neo4jRefusal(r rest.Route, c cell) (int, string) {
 	status := c.status
-	if r.Function() == tenancy.PermissionByPlan && strings.Contains(c.name, "function") {
+	if r.Permission() == tenancy.PermissionByPlan && strings.Contains(c.name, "function") {
 		status = map[string]int{"/db/:name/tx/commit": 200, "/db/:name/query/v2": 400}[r.Path()]
 	}
 	return status, neostatus.CodeOf(apierror.Code(c.code))

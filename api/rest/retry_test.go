@@ -44,7 +44,7 @@ func TestRoutes_WriteOnceUnderAKey(t *testing.T) {
 	})
 	writes := 0
 	for _, r := range routes {
-		if r.Function().Authenticator() != tenancy.ByKey {
+		if r.Permission().Authenticator() != tenancy.ByKey {
 			continue
 		}
 		name, key := r.Method()+" "+r.Path(), w.exactly(r)

@@ -13,7 +13,7 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// route is a row of the table. Only routes of the table are served, so each request is checked for its function (LAW
+// route is a row of the table. Only routes of the table are served, so each request is checked for its permission (LAW
 // 5).
 type route struct {
 	method, path string

@@ -41,7 +41,7 @@ func (w *world) allProbes() []probe {
 	for _, r := range rest.Routes {
 		if r.Path() == pathAgents {
 			all = append(all, probe{r, sample{path: pathAgents, body: toolCall("get_stats", `{}`)}, w.keyA})
-		} else if r.Function().Authenticator() != tenancy.ByKey {
+		} else if r.Permission().Authenticator() != tenancy.ByKey {
 			all = append(all, probe{r, sample{path: r.Path(), body: "{}"}, ""})
 		}
 	}

@@ -24,7 +24,7 @@ type probe struct {
 
 func (w *world) probes() (all []probe) {
 	for _, r := range rest.Routes {
-		if r.Function().Authenticator() == tenancy.ByKey && r.Path() != pathAgents {
+		if r.Permission().Authenticator() == tenancy.ByKey && r.Path() != pathAgents {
 			s := sample{path: strings.Replace(r.Path(), ":id", "1", 1)}
 			if !strings.HasPrefix(r.Path(), "/admin/queries") { // their samples start a query that never ends
 				s, _ = samples(w, r.Method(), r.Path())

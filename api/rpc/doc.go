@@ -4,7 +4,7 @@
 //	 └ session.serve  reads requests (frame.go), checks the key of each, and lets up to maxCalls run at once
 //	    └ call.run    runs a verb and answers by its id; api/frontend/lifecycle admits, counts, times and audits the request
 //	cells.go          sends the requests of another cell's tenant there
-//	verbs             the only table {name, function, arguments, handler}; nothing else is served (LAW 5)
+//	verbs             the only table {name, permission, arguments, handler}; nothing else is served (LAW 5)
 //
 // To add a verb: a row in verbs.go, a sample in TestDoor and a line in docs/reference/rpc.md.
 //

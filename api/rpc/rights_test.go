@@ -30,7 +30,7 @@ func restrictedKey(t *testing.T, cluster *apitest.Cluster, hidden int) string {
 		owner.ask("CYPHER", `"`+text+`"`, `"rows"`)
 	}
 	binding := must(tenancy.Binding{}.Restrict(must(tenancy.NewRestriction("r", nil)), "default"))
-	spec := keys.Spec{Tenant: account.ID.String(), Name: "k", Functions: tenancy.EveryPermission(), Binding: binding}
+	spec := keys.Spec{Tenant: account.ID.String(), Name: "k", Permissions: tenancy.EveryPermission(), Binding: binding}
 	return must(node.Service.Components().Keys.Create(t.Context(), cluster.Operator(t, node), spec)).Text
 }
 

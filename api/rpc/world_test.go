@@ -68,7 +68,7 @@ func (w *world) keyWith(keep func(tenancy.Permission) bool) keys.Issued {
 			names = append(names, f.Name())
 		}
 	}
-	return must(w.node.Service.Components().Keys.Create(w.t.Context(), w.operator, keys.Spec{Tenant: w.tenant, Name: "k", Functions: must(tenancy.OnlyPermissions(names...))}))
+	return must(w.node.Service.Components().Keys.Create(w.t.Context(), w.operator, keys.Spec{Tenant: w.tenant, Name: "k", Permissions: must(tenancy.OnlyPermissions(names...))}))
 }
 
 // client speaks the protocol; arguments and answers are written as JSON.

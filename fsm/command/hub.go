@@ -81,7 +81,7 @@ func keyRow(f *fields.Codec, k *hivehub.KeyRow) {
 	fields.Text(f, &k.Name, MaxTextBytes)
 	fields.Text(f, &k.Kind, MaxTextBytes)
 	f.Fixed(k.SecretSHA256[:])
-	fields.Value(f, &k.Functions)
+	fields.Value(f, &k.Permissions)
 	f.Int(&k.CreatedAtMs)
 	f.Int(&k.ExpiresAtMs)
 	f.Int(&k.RevokedAtMs)

@@ -42,7 +42,7 @@ func ValidatedKey(f *fields.Codec, k *hivehub.ValidatedKey) {
 	f.Fixed(k.Hash[:])
 	fields.Text(f, &k.UserID, MaxTextBytes)
 	fields.Text(f, &k.HubID, MaxTextBytes)
-	fields.Value(f, &k.Functions)
+	fields.Value(f, &k.Permissions)
 	f.Int(&k.ValidatedAtMs)
 	f.Int(&k.ExpiresAtMs)
 }
@@ -58,7 +58,7 @@ func (*HubUpdate) kind() kind { return kindHubUpdate }
 func (c *HubUpdate) fields(f *fields.Codec) {
 	fields.List(f, &c.Update.Keys, maxHubRows, func(f *fields.Codec, key *hivehub.KeyUpdate) {
 		fields.Text(f, &key.KeyID, MaxTextBytes)
-		fields.Value(f, &key.Functions)
+		fields.Value(f, &key.Permissions)
 		f.Int(&key.ExpiresAtMs)
 		f.Bool(&key.Revoked)
 	})

@@ -48,7 +48,7 @@ func userRow(id string, version uint64, status tenancy.AccountStatus) hivehub.Us
 func someKeyRow(number int, user string) hivehub.KeyRow {
 	return hivehub.KeyRow{
 		KeyID: fmt.Sprintf("%016d", number), UserID: user, Name: "k", Kind: tenancy.KeyLive, SecretSHA256: tenancy.SecretHash{7},
-		Functions: tenancy.EveryPermission(), CreatedAtMs: testTimeMs,
+		Permissions: tenancy.EveryPermission(), CreatedAtMs: testTimeMs,
 	}
 }
 
@@ -200,7 +200,7 @@ func samples() []struct {
 		{"delete-lost-tenant", &DeleteLostTenant{Header: h, Tenant: account.ID}},
 		{"mark-member", &MarkMember{Header: h, NodeID: "n3", Draining: true}},
 		{"hub-update", &HubUpdate{Header: h, Update: hivehub.Update{
-			Keys:     []hivehub.KeyUpdate{{KeyID: "k-1", Functions: tenancy.EveryPermission(), ExpiresAtMs: testTimeMs}, {KeyID: "k-2", Functions: tenancy.EveryPermission(), Revoked: true}},
+			Keys:     []hivehub.KeyUpdate{{KeyID: "k-1", Permissions: tenancy.EveryPermission(), ExpiresAtMs: testTimeMs}, {KeyID: "k-2", Permissions: tenancy.EveryPermission(), Revoked: true}},
 			Readings: []hivehub.Reading{{UserID: "u-1", Shown: hivehub.Size{Nodes: 1, Relationships: 2, StorageMB: 3}, Credits: hivehub.Credits{Available: 4, Total: 9, Used: 5}}},
 			Reports: []hivehub.UserReport{{UserID: "u-1", Reported: hivehub.Reported{Highest: hivehub.Size{Nodes: 9}, Last: hivehub.Increment{
 				Before: hivehub.Size{Nodes: 4}, From: hivehub.Size{Nodes: 5}, To: hivehub.Size{Nodes: 6, Relationships: 7, StorageMB: 8}, Received: true, Overdue: true,
@@ -214,7 +214,7 @@ func samples() []struct {
 			Users: []hivehub.UserRow{userRow("u-1", 0, tenancy.StatusActive)}, Checks: []hivehub.UserCheck{{UserID: "u-1", AtMs: testTimeMs}},
 			NewMonth: []string{"u-2"}, RejectedKeys: []string{"hub:02"}, ForgetKeysBeforeMs: 5, ContactMs: testTimeMs,
 			Keys: []hivehub.ValidatedKey{{
-				ID: "hub:01", Hash: tenancy.SecretHash{1, 31: 2}, UserID: "u-1", HubID: "k-1", Functions: tenancy.EveryPermission(),
+				ID: "hub:01", Hash: tenancy.SecretHash{1, 31: 2}, UserID: "u-1", HubID: "k-1", Permissions: tenancy.EveryPermission(),
 				ValidatedAtMs: testTimeMs, ExpiresAtMs: testTimeMs + 1,
 			}},
 		}}},

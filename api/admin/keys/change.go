@@ -21,11 +21,11 @@ type Spec struct {
 	Operator    bool
 	Test        bool
 	Name        string
-	Functions   tenancy.PermissionSet
+	Permissions tenancy.PermissionSet `msgpack:"Functions"`
 	ExpiresAtMs int64
 	// Binding confines a tenant's key.
 	Binding tenancy.Binding `msgpack:"-"`
-	// HubPermissions is nil unless HiveHub is to generate the key. They then replace Functions.
+	// HubPermissions is nil unless HiveHub is to generate the key. They then replace Permissions.
 	HubPermissions []hivehub.Permission `msgpack:"-"`
 }
 
@@ -68,7 +68,7 @@ func (a *Admin) Rotate(ctx context.Context, p tenancy.Principal, rotation Rotati
 func (a *Admin) createKey(ctx context.Context, _ tenancy.Principal, spec Spec) (Issued, uint64, error) {
 	record := tenancy.KeyRecord{
 		Name: spec.Name, Role: tenancy.RoleOperator, Kind: tenancy.KeyOperator,
-		AllowedFunctions: spec.Functions, ExpiresAtMs: spec.ExpiresAtMs, AuthVersion: 1, Narrowing: tenancy.Narrowing{Binding: spec.Binding},
+		AllowedFunctions: spec.Permissions, ExpiresAtMs: spec.ExpiresAtMs, AuthVersion: 1, Narrowing: tenancy.Narrowing{Binding: spec.Binding},
 	}
 	if !spec.Operator {
 		account, err := admission.FindTenant(a.config.Machine.Registry(), spec.Tenant)

@@ -19,9 +19,9 @@ const (
 
 // DerivedSpec describes a key that a tenant's key derives. What it leaves open is inherited.
 type DerivedSpec struct {
-	Name      string
-	Functions tenancy.PermissionSet
-	Binding   tenancy.Binding
+	Name        string
+	Permissions tenancy.PermissionSet `msgpack:"Functions"`
+	Binding     tenancy.Binding
 	// Lifetime is DefaultDerivedLifetime if zero. The key also ends with its parent.
 	Lifetime time.Duration
 }
@@ -81,11 +81,11 @@ func (a *Admin) derivedRecord(p tenancy.Principal, spec DerivedSpec) (none tenan
 	if err != nil {
 		return none, err
 	}
-	if err := checkDerivedFunctions(p, binding, spec.Functions); err != nil {
+	if err := checkDerivedPermissions(p, binding, spec.Permissions); err != nil {
 		return none, err
 	}
 	record := tenancy.KeyRecord{
-		Name: spec.Name, Role: tenancy.RoleTenant, Kind: parent.Kind, Tenant: parent.Tenant, AuthVersion: 1, AllowedFunctions: spec.Functions,
+		Name: spec.Name, Role: tenancy.RoleTenant, Kind: parent.Kind, Tenant: parent.Tenant, AuthVersion: 1, AllowedFunctions: spec.Permissions,
 		ExpiresAtMs: a.config.Node.NowMs() + spec.Lifetime.Milliseconds(), Narrowing: tenancy.Narrowing{Binding: binding, Parent: parent.ID},
 	}
 	if parent.ExpiresAtMs != 0 {
@@ -94,8 +94,8 @@ func (a *Admin) derivedRecord(p tenancy.Principal, spec DerivedSpec) (none tenan
 	return record, nil
 }
 
-// checkDerivedFunctions refuses a listed function that the derived key would not have.
-func checkDerivedFunctions(parent tenancy.Principal, binding tenancy.Binding, set tenancy.PermissionSet) error {
+// checkDerivedPermissions refuses a listed permission that the derived key would not have.
+func checkDerivedPermissions(parent tenancy.Principal, binding tenancy.Binding, set tenancy.PermissionSet) error {
 	if err := set.CheckFor(tenancy.RoleTenant); err != nil {
 		return err
 	}
@@ -104,10 +104,10 @@ func checkDerivedFunctions(parent tenancy.Principal, binding tenancy.Binding, se
 		case f == tenancy.PermissionKeyDerive:
 			return apierror.New(apierror.BadRequest, "A derived key cannot derive keys: leave out %s", f)
 		case !parent.Allows(f):
-			return &tenancy.PermissionNotAllowedError{Function: f}
+			return &tenancy.PermissionNotAllowedError{Permission: f}
 		}
 	}
-	if err := binding.CheckFunctions(set); err != nil {
+	if err := binding.CheckPermissions(set); err != nil {
 		return apierror.New(apierror.BadRequest, "allowed_functions: %s", err)
 	}
 	return nil

@@ -114,7 +114,7 @@ func (a *Admin) storeHubKey(ctx context.Context, record tenancy.KeyRecord, atHub
 	}
 	record.ID = parsed.ID
 	record.SecretSHA256 = parsed.SecretHash
-	record.AllowedFunctions = atHub.Functions()
+	record.AllowedFunctions = atHub.Grants()
 	record.ExpiresAtMs = atHub.ExpiresAtMs
 	record.Narrowing.HubID = atHub.ID
 	return a.storeKey(ctx, record, text, rotation)

@@ -58,8 +58,8 @@ func (a *Admin) Usage(ctx context.Context, p tenancy.Principal, id string) (Usag
 	return a.strongUsage(ctx, p, tenancy.PermissionTenantRead, id)
 }
 
-func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, function tenancy.Permission, id string) (Usage, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, function)
+func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, permission tenancy.Permission, id string) (Usage, error) {
+	registry, err := a.config.Gate.Registry(ctx, p, permission)
 	if err != nil {
 		return Usage{}, err
 	}

@@ -73,7 +73,7 @@ func (p *Plane) Principal(registry *fsm.Registry, keyID string, version uint64) 
 		if !ok {
 			return tenancy.Principal{}, tenancy.ErrInvalidToken
 		}
-		record.AllowedFunctions = key.Functions
+		record.AllowedFunctions = key.Permissions
 		record.ExpiresAtMs = key.ExpiresAtMs
 		record.Narrowing.HubID = accessKeyID
 	}

@@ -58,13 +58,13 @@ func (p *Plane) confirmPublished(ctx context.Context, userID string, keys []tena
 		if key.Narrowing.HubID != "" && key.RevokedAtMs == 0 {
 			switch atHub, err := p.ReadKey(ctx, key.Narrowing.HubID); {
 			case errors.Is(err, hivehub.ErrNotFound): // the hub may have lost it for a while, and the poller gives its permissions back
-				key.AllowedFunctions = (&hivehub.AccessKey{}).Functions()
+				key.AllowedFunctions = (&hivehub.AccessKey{}).Grants()
 			case err != nil:
 				return "", nil, nil, err
 			case !atHub.Active:
 				key = key.Revoked(time.Now().UnixMilli())
 			default:
-				key.AllowedFunctions = atHub.Functions()
+				key.AllowedFunctions = atHub.Grants()
 				key.ExpiresAtMs = atHub.ExpiresAtMs
 			}
 		}

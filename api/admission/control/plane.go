@@ -51,7 +51,7 @@ type Node interface {
 	Self() network.Contact
 	Leader() (network.Contact, bool)
 	Call(ctx context.Context, nodeID, method string, request []byte) ([]byte, error)
-	HandleCall(method string, function tenancy.Permission, handler peer.CallHandler)
+	HandleCall(method string, permission tenancy.Permission, handler peer.CallHandler)
 	WaitApplied(ctx context.Context, index uint64) error
 }
 

@@ -113,7 +113,7 @@ func (t *term) listKeys(ctx context.Context, c class) (map[string]hivehub.Access
 
 // followKey adds the changes that make the cluster's records of a key agree with the hub's.
 func (t *term) followKey(key *knownKey, atHub *hivehub.AccessKey, asked time.Time, changes *answers) {
-	functions := atHub.Functions()
+	permissions := atHub.Grants()
 	ended := key.endedHere(asked)
 	works := atHub.Works(asked) && !ended
 	for _, known := range key.copies {
@@ -121,7 +121,7 @@ func (t *term) followKey(key *knownKey, atHub *hivehub.AccessKey, asked time.Tim
 		confirmationDue := asked.Sub(time.UnixMilli(known.ValidatedAtMs)) >= t.idleAfter()
 		if !works {
 			changes.poll.RejectedKeys = append(changes.poll.RejectedKeys, known.ID)
-		} else if confirmationDue || known.ExpiresAtMs != atHub.ExpiresAtMs || !known.Functions.Equal(functions) {
+		} else if confirmationDue || known.ExpiresAtMs != atHub.ExpiresAtMs || !known.Permissions.Equal(permissions) {
 			changes.poll.Keys = append(changes.poll.Keys, validated(atHub, known.UserID, asked))
 		}
 	}
@@ -137,8 +137,8 @@ func (t *term) followKey(key *knownKey, atHub *hivehub.AccessKey, asked time.Tim
 	case ended:
 	case !atHub.Active:
 		changes.update.Keys = append(changes.update.Keys, hivehub.KeyUpdate{KeyID: key.record.ID, Revoked: true})
-	case key.record.ExpiresAtMs != atHub.ExpiresAtMs || !key.record.AllowedFunctions.Equal(functions):
-		changes.update.Keys = append(changes.update.Keys, hivehub.KeyUpdate{KeyID: key.record.ID, Functions: functions, ExpiresAtMs: atHub.ExpiresAtMs})
+	case key.record.ExpiresAtMs != atHub.ExpiresAtMs || !key.record.AllowedFunctions.Equal(permissions):
+		changes.update.Keys = append(changes.update.Keys, hivehub.KeyUpdate{KeyID: key.record.ID, Permissions: permissions, ExpiresAtMs: atHub.ExpiresAtMs})
 	}
 }
 

@@ -111,7 +111,7 @@ func (t *term) recordKey(key *hivehub.AccessKey, userID string, asked time.Time)
 
 func validated(key *hivehub.AccessKey, userID string, asked time.Time) hivehub.ValidatedKey {
 	return hivehub.ValidatedKey{
-		ID: hivehub.ValidatedKeyID(key.ID, userID), UserID: userID, HubID: key.ID, Functions: key.Functions(),
+		ID: hivehub.ValidatedKeyID(key.ID, userID), UserID: userID, HubID: key.ID, Permissions: key.Grants(),
 		ValidatedAtMs: asked.UnixMilli(), ExpiresAtMs: key.ExpiresAtMs,
 	}
 }

@@ -178,7 +178,7 @@ func (k *knownKey) withhold(changes *answers) {
 	for _, copied := range k.copies {
 		changes.poll.RejectedKeys = append(changes.poll.RejectedKeys, copied.ID)
 	}
-	if none := (&hivehub.AccessKey{}).Functions(); k.record != nil && !k.record.AllowedFunctions.Equal(none) {
-		changes.update.Keys = append(changes.update.Keys, hivehub.KeyUpdate{KeyID: k.record.ID, Functions: none, ExpiresAtMs: k.record.ExpiresAtMs})
+	if none := (&hivehub.AccessKey{}).Grants(); k.record != nil && !k.record.AllowedFunctions.Equal(none) {
+		changes.update.Keys = append(changes.update.Keys, hivehub.KeyUpdate{KeyID: k.record.ID, Permissions: none, ExpiresAtMs: k.record.ExpiresAtMs})
 	}
 }

@@ -114,13 +114,13 @@ func Principal(directory tenancy.Directory, id string, version uint64, nowMs int
 	for _, word := range rights["allow"] {
 		names = append(names, permissionsByWord[word]...)
 	}
-	functions, badFunctions := tenancy.OnlyPermissions(names...)
+	permissions, badFunctions := tenancy.OnlyPermissions(names...)
 	if badTenant != nil || badRights != nil || badBinding != nil || badFunctions != nil || int64(version) <= 0 {
 		return tenancy.Principal{}, tenancy.ErrInvalidToken
 	}
 	account, _ := directory.Account(tenant)
 	return tenancy.PrincipalOf(&tenancy.KeyRecord{
-		ID: id, Role: tenancy.RoleTenant, Tenant: tenant, AuthVersion: version, ExpiresAtMs: int64(version), AllowedFunctions: functions,
+		ID: id, Role: tenancy.RoleTenant, Tenant: tenant, AuthVersion: version, ExpiresAtMs: int64(version), AllowedFunctions: permissions,
 		Narrowing: tenancy.Narrowing{Binding: binding},
 	}, account, nowMs)
 }

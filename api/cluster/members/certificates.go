@@ -31,11 +31,11 @@ type Certificate struct {
 // Certificates gives each member its part of a renewal, and returns what all use then. missing names those that did not answer.
 // Errors are *apierror.Error.
 func (g *Group) Certificates(ctx context.Context, p tenancy.Principal, renewal Renewal) (list []Certificate, missing []string, err error) {
-	function := tenancy.PermissionClusterRead
+	permission := tenancy.PermissionClusterRead
 	if len(renewal.Certificates) > 0 {
-		function = tenancy.PermissionClusterWrite
+		permission = tenancy.PermissionClusterWrite
 	}
-	if err := g.config.Gate.Allow(p, function); err != nil {
+	if err := g.config.Gate.Allow(p, permission); err != nil {
 		return nil, nil, err
 	}
 	if g.config.Node.Self().Peer == "" {

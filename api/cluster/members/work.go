@@ -41,14 +41,14 @@ func (w Work) idle() bool {
 	return w.Draining && w.Requests == 0 && w.Transactions == 0 && w.Unsettled == 0 && !w.more.AuditPending
 }
 
-// servedWhileDraining lists the functions that a node still serves while it is drained, or waits for the raise: to look at it
+// servedWhileDraining lists the permissions that a node still serves while it is drained, or waits for the raise: to look at it
 // and to steer the cluster.
 var servedWhileDraining = map[tenancy.Permission]bool{
 	tenancy.PermissionClusterRead: true, tenancy.PermissionClusterWrite: true,
 	tenancy.PermissionHealthRead: true, tenancy.PermissionMetricsRead: true, tenancy.PermissionQueryAdmin: true,
 }
 
-// Steers reports whether a node still serves a function while it is drained.
+// Steers reports whether a node still serves a permission while it is drained.
 func Steers(f tenancy.Permission) bool { return servedWhileDraining[f] }
 
 // Enter counts a client's request as in progress until leave is called. A node that is being drained refuses it with

@@ -1,7 +1,7 @@
 // Package operation runs, on the leader, everything that only a leader does apart from writing to a graph: changes of
 // tenants, keys, databases and the cluster.
 //
-//	Add            adds a row to the table: name, function, and what the leader runs
+//	Add            adds a row to the table: name, permission, and what the leader runs
 //	Operation.Do   runs it on the leader, and returns once this node's machine has applied the result
 //
 // The node that was asked authorizes the request and sends it; the leader authorizes it again and runs it.

@@ -27,7 +27,7 @@ type Config struct {
 	Gate   *admission.Gate
 	// Begin counts an operation from another node as in progress until end is called.
 	Begin func() (end func())
-	// Steers reports whether a function steers the cluster. Its operations run even if the machine is behind, and a drain
+	// Steers reports whether a permission steers the cluster. Its operations run even if the machine is behind, and a drain
 	// does not wait for them.
 	Steers func(f tenancy.Permission) bool
 }

@@ -15,7 +15,7 @@ const (
 	refusalsPerSecond, refusalsBurst = 2, 100
 	// MoreOfTheSame is the object of a record whose rows count requests.
 	MoreOfTheSame = "more of the same"
-	// several is the function of such a record if the requests needed different permissions.
+	// several is the permission of such a record if the requests needed different permissions.
 	several = "several"
 )
 

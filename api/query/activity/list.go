@@ -98,7 +98,7 @@ func (m *Monitor) listLocal() (own queryList) {
 		own.more.Changes = append(own.more.Changes, q.Changes)
 		own.queries = append(own.queries, RunningQuery{
 			ID: m.queryID(q.Number), Node: self.Name,
-			Tenant: q.Tenant.String(), KeyID: oauth.ShortKeyID(q.KeyID), Function: cmp.Or(q.Job, q.Function.Name()), Database: q.Database,
+			Tenant: q.Tenant.String(), KeyID: oauth.ShortKeyID(q.KeyID), Function: cmp.Or(q.Job, q.Permission.Name()), Database: q.Database,
 			Fingerprint: q.Fingerprint, State: q.State.String(), Forwarded: q.Forwarded,
 			StartedMs: q.Started.UnixMilli(), ElapsedMs: now.Sub(q.Started).Milliseconds(), Rows: q.Rows, MemoryBytes: q.MemoryBytes,
 		})

@@ -84,13 +84,13 @@ func (m *Monitor) Recheck(q running.Spec) error {
 	if q.DatabaseName != "" && !registry.Has(q.Tenant, q.Database) && !registry.Restored(q.Tenant, q.DatabaseName) {
 		return fsm.ErrDatabaseUnknown
 	}
-	if q.KeyID == "" && q.Function == tenancy.PermissionAnyKey { // a load with running.Owner.EndsWithTenant
+	if q.KeyID == "" && q.Permission == tenancy.PermissionAnyKey { // a load with running.Owner.EndsWithTenant
 		if account, exists := registry.Account(q.Tenant); exists && account.Status == tenancy.StatusSuspended {
 			return tenancy.ErrTenantSuspended
 		}
 		return nil
 	}
-	return m.gate.Recheck(registry, q.KeyID, q.AuthVersion, q.Function)
+	return m.gate.Recheck(registry, q.KeyID, q.AuthVersion, q.Permission)
 }
 
 // fingerprintBytes is the length of a fingerprint before hex encoding.

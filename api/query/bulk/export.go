@@ -31,7 +31,7 @@ func (x *Transfers) export(ctx context.Context, t Transfer, what export.Export, 
 	}
 	ctx, q, err := x.running.Begin(ctx, running.Spec{
 		Tenant: p.Tenant(), Database: database.Number, DatabaseName: database.Name, KeyID: p.KeyID(), AuthVersion: p.AuthVersion(),
-		Function: tenancy.PermissionDataExport, Fingerprint: func() string { return x.activity.Fingerprint(p.Tenant(), what.Name) },
+		Permission: tenancy.PermissionDataExport, Fingerprint: func() string { return x.activity.Fingerprint(p.Tenant(), what.Name) },
 	})
 	if err != nil {
 		return 0, err

@@ -93,7 +93,7 @@ func (x *Transfers) ImportStep(ctx context.Context, t Transfer, s step.Step) (st
 // sendStep submits a step as a write, and returns its receipt.
 func (x *Transfers) sendStep(ctx context.Context, t Transfer, s step.Step) (receipt step.Receipt, err error) {
 	ctx, r, err := x.preparer.Prepare(ctx, statement.Input{Request: statement.Request{
-		Principal: t.Principal, Function: tenancy.PermissionDataImport, Parameters: StepParameters(s, t), Database: t.Database,
+		Principal: t.Principal, Permission: tenancy.PermissionDataImport, Parameters: StepParameters(s, t), Database: t.Database,
 		IdempotencyKey: t.IdempotencyKey, ArrivedMs: leader.NowMs(),
 	}})
 	if err != nil {

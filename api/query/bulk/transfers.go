@@ -64,10 +64,10 @@ func New(c Config) *Transfers {
 const catchUpTimeout = 30 * time.Second
 
 // findDatabase authorizes a transfer, and looks up its database with the consistency of a strong read.
-func (x *Transfers) findDatabase(ctx context.Context, t Transfer, function tenancy.Permission) (*fsm.Registry, fsm.Database, error) {
+func (x *Transfers) findDatabase(ctx context.Context, t Transfer, permission tenancy.Permission) (*fsm.Registry, fsm.Database, error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
-	registry, err := x.gate.Registry(ctx, t.Principal, function)
+	registry, err := x.gate.Registry(ctx, t.Principal, permission)
 	if err != nil {
 		return nil, fsm.Database{}, err
 	}

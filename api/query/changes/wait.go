@@ -23,7 +23,7 @@ const noteEvery = 30 * time.Second
 
 // follow calls look with the registry of a strong read, and again after each change, until look is done or the wait is over. The wait
 // also ends when the principal's tenant or this node is about to leave, and fails when load is stopped or evicted. load may be nil.
-func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenancy.Permission, wait Wait, load *running.Load, look func(*fsm.Registry) (done bool, err error)) error {
+func (r *Reader) follow(ctx context.Context, p tenancy.Principal, permission tenancy.Permission, wait Wait, load *running.Load, look func(*fsm.Registry) (done bool, err error)) error {
 	machine, gate := r.config.Machine, r.config.Gate
 	next, stop := machine.Feed().Watch(p.Tenant())
 	defer stop()
@@ -31,7 +31,7 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 	timer := time.NewTimer(wait.For)
 	defer timer.Stop()
 	catchingUp, cancel := context.WithTimeout(ctx, catchUpTimeout)
-	registry, err := gate.Registry(catchingUp, p, function)
+	registry, err := gate.Registry(catchingUp, p, permission)
 	cancel()
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func (r *Reader) follow(ctx context.Context, p tenancy.Principal, function tenan
 		if residence, _ := registry.Residence(p.Tenant()); !p.Tenant().IsZero() && residence.Phase != tenancy.PhaseGone && !residence.Phase.Serves() {
 			return nil
 		}
-		if err := gate.Recheck(registry, p.KeyID(), p.AuthVersion(), function); err != nil {
+		if err := gate.Recheck(registry, p.KeyID(), p.AuthVersion(), permission); err != nil {
 			return err
 		}
 		if done, err := look(registry); done || err != nil {

@@ -231,8 +231,8 @@ func (a *Admin) authorize(p tenancy.Principal, c *Command) error {
 }
 
 func (a *Admin) allow(p tenancy.Principal, needed []tenancy.Permission) error {
-	for _, function := range needed {
-		if err := a.config.Gate.Check(p, function); err != nil {
+	for _, permission := range needed {
+		if err := a.config.Gate.Check(p, permission); err != nil {
 			return err
 		}
 	}

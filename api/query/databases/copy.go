@@ -54,7 +54,7 @@ func (a *Admin) copyOnLeader(ctx context.Context, p tenancy.Principal, order cop
 	}
 	if order.Origin != c.Node.Self().ID { // so that every node lists it
 		listed, query, err := c.Running.Begin(ctx, running.Spec{
-			Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: tenancy.PermissionDatabaseWrite,
+			Tenant: p.Tenant(), KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Permission: tenancy.PermissionDatabaseWrite,
 			Text: order.Text, Forwarded: true, Fingerprint: func() string { return "" },
 		})
 		if err != nil {

@@ -246,7 +246,7 @@ func (c *call) write(ctx context.Context, work *migration.Work) (err error) {
 	c.warn(summary)
 	if err == nil && !hasStep {
 		in := c.input(migration.DeleteMarkers, nil)
-		in.Function = tenancy.PermissionSchemaWrite
+		in.Permission = tenancy.PermissionSchemaWrite
 		in.Migration = &work.Step
 		_, err = c.config.Query(ctx, in, &rows{call: c})
 	}

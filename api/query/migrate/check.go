@@ -108,8 +108,8 @@ func (c *call) checkStatement(s *migration.Statement) (writes bool, err error) {
 	err = c.config.Gate.Check(c.Principal, statement.Permission(query.Kind()))
 	ast.Walk(tree, func(node ast.Node) bool {
 		if called, isCall := node.(*ast.Call); isCall && err == nil {
-			if function, needed := procedurePermissions[called.FullName()]; needed {
-				err = c.config.Gate.Check(c.Principal, function)
+			if permission, needed := procedurePermissions[called.FullName()]; needed {
+				err = c.config.Gate.Check(c.Principal, permission)
 			}
 		}
 		return err == nil

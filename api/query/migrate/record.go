@@ -63,8 +63,8 @@ func (x *Runner) RecordOfTenant(ctx context.Context, p tenancy.Principal, tenant
 }
 
 // find returns a database as a strong read sees it.
-func (x *Runner) find(ctx context.Context, p tenancy.Principal, function tenancy.Permission, database string) (fsm.Place, error) {
-	registry, err := x.config.Gate.Registry(ctx, p, function)
+func (x *Runner) find(ctx context.Context, p tenancy.Principal, permission tenancy.Permission, database string) (fsm.Place, error) {
+	registry, err := x.config.Gate.Registry(ctx, p, permission)
 	if err != nil {
 		return fsm.Place{}, err
 	}

@@ -36,7 +36,7 @@ func (pr *Preparer) checkPlan(request Request, query *cypher.Query) error {
 		return apierror.ReadOnly("Only read-only queries are allowed here, but this query would change the %s", changedBy[kind])
 	}
 	// A tool's or a route's own permission does not cover changes of the schema, once the cluster supports data roles.
-	if kind == cypher.KindSchemaWrite && query.Writes() && !definesOwnSchema(request.Function) && pr.machine.Features().CheckRoles() == nil {
+	if kind == cypher.KindSchemaWrite && query.Writes() && !definesOwnSchema(request.Permission) && pr.machine.Features().CheckRoles() == nil {
 		return pr.gate.Check(request.Principal, tenancy.PermissionSchemaWrite)
 	}
 	return nil
@@ -57,8 +57,8 @@ var changedBy = map[cypher.Kind]string{cypher.KindWrite: "graph", cypher.KindSch
 
 // CheckAnyQuery returns an error if the principal has no permission to run any kind of query.
 func (pr *Preparer) CheckAnyQuery(p tenancy.Principal) error {
-	for _, function := range planPermissions {
-		if pr.gate.Check(p, function) == nil && !p.Tenant().IsZero() {
+	for _, permission := range planPermissions {
+		if pr.gate.Check(p, permission) == nil && !p.Tenant().IsZero() {
 			return nil
 		}
 	}

@@ -9,14 +9,14 @@ import (
 
 // CheckDeletion returns an error unless the principal may delete data, as a rule will do for it.
 func (s *serverInfo) CheckDeletion() error {
-	if s.function == tenancy.PermissionMCPWriteCypher || s.function == tenancy.PermissionMCPExecuteCypher { // they run any write
+	if s.permission == tenancy.PermissionMCPWriteCypher || s.permission == tenancy.PermissionMCPExecuteCypher { // they run any write
 		return nil
 	}
 	return s.preparer.gate.Allow(s.principal, tenancy.PermissionCypherWrite)
 }
 
 // Importing reports whether the query is a statement of an import.
-func (s *serverInfo) Importing() bool { return s.function == tenancy.PermissionDataImport }
+func (s *serverInfo) Importing() bool { return s.permission == tenancy.PermissionDataImport }
 
 // ExpiryHold says why the cluster deletes nothing for the tenant now, and whether only an operator ends that.
 func (s *serverInfo) ExpiryHold() (reason string, paused bool) {

@@ -123,7 +123,7 @@ func (pr *Preparer) Prepare(ctx context.Context, request Input) (context.Context
 	}
 	r.server = serverInfo{
 		ctx: ctx, preparer: pr, principal: request.Principal, database: r.Database, system: r.System, inBatches: query.InTransactions(),
-		function: request.Function, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications,
+		permission: request.Permission, metadata: request.Metadata, running: r.Running, notifications: &r.Notifications,
 	}
 	r.Options.Server, r.Options.IDForm = &r.server, answer.IDForm(account.Cypher)
 	r.Options.FormerSchema = !pr.machine.Features().OneCypher()

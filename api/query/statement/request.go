@@ -26,9 +26,9 @@ const (
 // Request is one Cypher query of an authenticated principal. Zero values select the defaults.
 type Request struct {
 	Principal tenancy.Principal
-	// Function is the permission that the frontend requires, as for an MCP tool. If it is zero, the plan determines the
+	// Permission is the one that the frontend requires, as for an MCP tool. If it is zero, the plan determines the
 	// permission (LAW 5).
-	Function tenancy.Permission
+	Permission tenancy.Permission
 	// ReadOnly rejects a plan that writes or changes the schema.
 	ReadOnly bool
 	Query    string
@@ -116,7 +116,7 @@ type Input struct {
 
 // IsImportStep reports whether the request carries a step of an import in its parameters, in place of a query.
 func (r *Request) IsImportStep() bool {
-	return r.Function == tenancy.PermissionDataImport && r.Query == ""
+	return r.Permission == tenancy.PermissionDataImport && r.Query == ""
 }
 
 // expectsNeo4j reports whether the request came through one of Neo4j's protocols.
@@ -124,10 +124,10 @@ func (r *Request) expectsNeo4j() bool { return r.Format != answer.JSON && r.Form
 
 // permission returns the permission that the request needs: the one that it names, or else that of its plan.
 func (r *Request) permission(kind cypher.Kind) tenancy.Permission {
-	if r.Function.IsZero() {
+	if r.Permission.IsZero() {
 		return planPermissions[kind]
 	}
-	return r.Function
+	return r.Permission
 }
 
 // Summary describes a query that has succeeded. It follows the rows.

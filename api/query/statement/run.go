@@ -137,7 +137,7 @@ func (r *Run) Spec() running.Spec {
 	p := r.Input.Principal
 	return running.Spec{
 		Tenant: p.Tenant(), Database: r.Database.Number, DatabaseName: r.Database.Name,
-		KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Function: r.Input.permission(r.Query.Kind()), Forwarded: r.Input.Forwarded,
+		KeyID: p.KeyID(), AuthVersion: p.AuthVersion(), Permission: r.Input.permission(r.Query.Kind()), Forwarded: r.Input.Forwarded,
 		Metadata: r.Input.Metadata,
 	}
 }

@@ -30,8 +30,8 @@ type serverInfo struct {
 	// stream is what the first call of db.cdc has opened, if the query commits in batches.
 	stream    *changes.Stream
 	inBatches bool
-	// function is the permission that the frontend has required, if any.
-	function tenancy.Permission
+	// permission is the one that the frontend has required, if any.
+	permission tenancy.Permission
 	// metadata is the client's, unless replaced says that tx.setMetaData has set it. running lists it.
 	metadata *value.Map
 	replaced bool
@@ -52,9 +52,9 @@ func (s *serverInfo) CheckSchemaAccess() error {
 }
 
 // Permits implements fn.Deployment.
-func (s *serverInfo) Permits(permission string) bool {
-	function, known := tenancy.LookupPermission(permission)
-	return known && s.preparer.gate.Check(s.principal, function) == nil
+func (s *serverInfo) Permits(name string) bool {
+	permission, known := tenancy.LookupPermission(name)
+	return known && s.preparer.gate.Check(s.principal, permission) == nil
 }
 
 // BoltAddresses implements fn.Deployment.

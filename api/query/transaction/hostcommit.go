@@ -46,7 +46,7 @@ func (h *host) checkCommitter(p tenancy.Principal, transaction *tx.Transaction) 
 	check := func(w tx.Writer) error {
 		return h.activity.Recheck(running.Spec{
 			Tenant: place.Tenant, Database: place.Database, DatabaseName: transaction.Database(),
-			KeyID: w.KeyID, AuthVersion: w.AuthVersion, Function: w.Permission,
+			KeyID: w.KeyID, AuthVersion: w.AuthVersion, Permission: w.Permission,
 		})
 	}
 	for _, writer := range transaction.Writers() {

@@ -128,7 +128,7 @@
 //
 // # Listing and ending queries
 //
-// GET /admin/queries shows each query's tenant, key, function, database, state, age, rows and memory. The text and its
+// GET /admin/queries shows each query's tenant, key, permission, database, state, age, rows and memory. The text and its
 // structure belong to the tenant and may contain data, so the list has a fingerprint instead: the first 8 bytes of an HMAC
 // over tenant and text, keyed from the cluster secret. A tenant's text has the same fingerprint on every node, and cannot
 // be found from it by guessing.

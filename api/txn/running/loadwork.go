@@ -224,7 +224,7 @@ func (t *Table) recheckLoads(check func(Spec) error) {
 	}
 	t.mu.Unlock()
 	for l, owner := range owners {
-		if err := check(Spec{Tenant: owner.Tenant, KeyID: owner.KeyID, AuthVersion: owner.AuthVersion, Function: tenancy.PermissionAnyKey}); err != nil {
+		if err := check(Spec{Tenant: owner.Tenant, KeyID: owner.KeyID, AuthVersion: owner.AuthVersion, Permission: tenancy.PermissionAnyKey}); err != nil {
 			t.revokeLoad(l, err)
 		}
 	}

@@ -15,11 +15,11 @@ import (
 type Spec struct {
 	Tenant   tenancy.ID
 	Database tenancy.DatabaseID
-	// KeyID identifies the API key and AuthVersion the revision of its record. Function is the permission that the
+	// KeyID identifies the API key and AuthVersion the revision of its record. Permission is the one that the
 	// query needs.
 	KeyID       string
 	AuthVersion uint64
-	Function    tenancy.Permission
+	Permission  tenancy.Permission
 	// DatabaseName and Fingerprint are shown in lists of queries and in the slow-query log. Fingerprint is computed
 	// lazily.
 	DatabaseName string
@@ -213,8 +213,8 @@ type Info struct {
 	Number      uint64
 	Tenant      tenancy.ID
 	KeyID       string
-	Function    tenancy.Permission
-	Job         string // of a Load, which has no Function
+	Permission  tenancy.Permission `msgpack:"Function"`
+	Job         string             // of a Load, which has no Permission
 	Database    string
 	Fingerprint string
 	Started     time.Time
@@ -228,7 +228,7 @@ type Info struct {
 
 func (q *Query) info() Info {
 	return Info{
-		Number: q.number, Tenant: q.spec.Tenant, KeyID: q.spec.KeyID, Function: q.spec.Function, Database: q.spec.DatabaseName,
+		Number: q.number, Tenant: q.spec.Tenant, KeyID: q.spec.KeyID, Permission: q.spec.Permission, Database: q.spec.DatabaseName,
 		Fingerprint: q.spec.Fingerprint(), Started: q.started, State: q.State(), Forwarded: q.spec.Forwarded,
 		Rows: q.rows.Load(), MemoryBytes: q.heldBytes(), Changes: q.changes.Load(),
 	}

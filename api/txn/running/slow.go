@@ -68,7 +68,7 @@ func (l *SlowLog) record(q *Query) {
 	}
 	info := q.info()
 	line := []any{"elapsed_ms", took.Milliseconds(), "tenant", info.Tenant.String(), "database", info.Database, "key_id", oauth.ShortKeyID(info.KeyID),
-		"function", info.Function.Name(), "fingerprint", info.Fingerprint, "memory_bytes", info.MemoryBytes, "forwarded", info.Forwarded,
+		"function", info.Permission.Name(), "fingerprint", info.Fingerprint, "memory_bytes", info.MemoryBytes, "forwarded", info.Forwarded,
 		"interrupted", q.Ended() != nil}
 	if q.spec.Shape != nil {
 		line = append(line, "shape", q.spec.Shape.ShapeID(), "request_id", q.spec.RequestID)

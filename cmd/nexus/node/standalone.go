@@ -93,7 +93,7 @@ func prepareStandalone(ctx context.Context, c *config.Config, service *api.Servi
 	if !errors.Is(err, fs.ErrNotExist) && !(errors.As(err, &refused) && refused.Code == apierror.InvalidToken) {
 		return rest.Open{}, err
 	}
-	made, err := service.Components().Keys.Create(ctx, operator, keys.Spec{Tenant: account.ID.String(), Name: StandaloneTenant, Functions: tenancy.EveryPermission()})
+	made, err := service.Components().Keys.Create(ctx, operator, keys.Spec{Tenant: account.ID.String(), Name: StandaloneTenant, Permissions: tenancy.EveryPermission()})
 	if err != nil {
 		return rest.Open{}, err
 	}

@@ -41,7 +41,7 @@ type probe struct {
 func (probe) Run(string, *value.Map) error { return nil }
 
 func (p probe) View(view query.Viewer) error {
-	request := statement.Request{Principal: apitest.Authenticate(p.t, p.node, p.key), Function: tenancy.PermissionCypherRead, ReadOnly: true}
+	request := statement.Request{Principal: apitest.Authenticate(p.t, p.node, p.key), Permission: tenancy.PermissionCypherRead, ReadOnly: true}
 	return p.node.Service.View(p.t.Context(), request, func(g *graph.Graph, _ func(int64) error) error { return view(g, p.newPace()) })
 }
 

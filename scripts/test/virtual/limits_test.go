@@ -93,7 +93,7 @@ func (w *limited) tenant(name string, limits tenancy.Limits) (tenancy.ID, string
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	key, err := leader.Service.Components().Keys.Create(w.t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: name, Functions: tenancy.EveryPermission()})
+	key, err := leader.Service.Components().Keys.Create(w.t.Context(), operator, keys.Spec{Tenant: account.ID.String(), Name: name, Permissions: tenancy.EveryPermission()})
 	if err != nil {
 		w.t.Fatal(err)
 	}
