@@ -42,8 +42,10 @@ func newTransaction(base *graph.Graph) *graph.Draft {
 func TestPause_StopsWorkWithinOneText(t *testing.T) {
 	base := withTextIndex()
 	written := writeLongText(nextDraft(base, graph.DraftLimits{})).Graph()
-	if _, err := graph.NewCopy(written, graph.DraftLimits{}, stop).Next(); !errors.Is(err, errStop) {
-		t.Errorf("a copy: got %v", err)
+	target := nextDraft(graph.Empty(), graph.DraftLimits{})
+	target.OnLongWork(stop)
+	if err := target.ReplayCopy(must(graph.NewCopy(written, graph.DraftLimits{}, nil).Next())); !errors.Is(err, errStop) {
+		t.Errorf("the replay of a copy: got %v", err)
 	}
 	var role graph.Role
 	role.Add(graph.Privilege{Action: graph.GrantMatch, Entity: graph.NodeEntity})
@@ -69,6 +71,16 @@ func TestPause_StopsWorkWithinOneText(t *testing.T) {
 	must(later.CreateIndex(graph.IndexDefinition{LabelsOrTypes: []string{"Other"}, Properties: []string{"k"}}))
 	if _, err := writeLongText(newTransaction(base)).Rebase(later.Graph(), stop, nil); !errors.Is(err, errStop) {
 		t.Errorf("a replay: got %v", err)
+	}
+}
+
+func TestPause_StopsACopyWithinOnePiece(t *testing.T) {
+	source := nextDraft(graph.Empty(), graph.DraftLimits{})
+	for range 20_000 {
+		must(source.CreateNode(nil, nil))
+	}
+	if _, err := graph.NewCopy(source.Graph(), graph.DraftLimits{}, stop).Next(); !errors.Is(err, errStop) {
+		t.Errorf("got %v", err)
 	}
 }
 
