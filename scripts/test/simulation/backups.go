@@ -29,6 +29,8 @@ type backup struct {
 	quiet bool
 	// timeAhead says that cluster time was ahead of the clocks.
 	timeAhead bool
+	// forked says that the cell had been restored or recovered before.
+	forked bool
 	// number orders the backups, and moveCount is the world's at that time.
 	number, moveCount int
 
@@ -57,6 +59,7 @@ func createBackup(s step, c *cell, kind string) *backup {
 		name: s.name("b"), kind: kind, time: time.Now(), cell: c, source: []string{s.path(s.unique("backup") + ".nxb")}, accounts: map[*tenant]model.Account{},
 		level: s.level, ownNodes: s.ownNodes, member: c.member, cells: s.cells, operatorKeys: s.operatorKeys, complete: kind != "export", moves: map[*tenant]int{},
 	}
+	b.forked = c.restored || c.recovered
 	tenants := s.tenants
 	switch kind {
 	case "full":

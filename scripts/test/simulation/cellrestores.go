@@ -159,7 +159,7 @@ func reconcile(s step, r restoration) {
 		}
 	}
 	for _, b := range r.backups() {
-		discardDeleted(w, b.cell)
+		discardFenced(w, b)
 	}
 	resolveNames(w, r)
 	awaitSound(w)

@@ -202,6 +202,7 @@ func recoverCell(s step) {
 	s.check(s.site.Crash(s.flag("power"), survivor))
 	c.destroy()
 	c.hosts = []*site.Host{survivor}
+	c.recovered = true
 	s.offline(id+"\n", "cluster", "recover", "--data", survivor.Dir)
 	s.loseUsage(unitsOfLostNode, s.tenantsIn(c)...)
 	for _, t := range s.tenantsIn(c) {

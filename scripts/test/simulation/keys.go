@@ -198,10 +198,20 @@ func checkKeys(w *world) {
 					r, want = statement(model.DefaultDatabase, model.Update(1)), []types.Code{types.CodeFunctionNotAllowed}
 				}
 				r.key, r.at = key.Text, h
-				judgeKey(w, fmt.Sprintf("key %s of %s at %s", key, t, h), key, want, func() outcome { return w.send(t, r) })
+				judgeKey(w, fmt.Sprintf("key %s of %s at %s", key, t, h), key, want, func() outcome { return sendWithKey(w, t, r, key) })
 			}
 		}
 	}
+}
+
+// sendWithKey sends a request whose key may end while the request waits for the tenant's rate. It has been admitted by then.
+func sendWithKey(w *world, t *tenant, r request, key model.Key) outcome {
+	began := time.Now()
+	o := w.send(t, r)
+	if o.is(types.CodeInvalidToken) && !key.Ended(began) && !key.Works(time.Now()) {
+		t.meter.Count(r.cost, false)
+	}
+	return o
 }
 
 // judgeKey checks the outcome of a request. valid has the codes that it may get while the key works.

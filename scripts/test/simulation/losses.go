@@ -39,10 +39,13 @@ func awaitCells(w *world) {
 	time.Sleep(5 * hubPoll)
 }
 
-// discardDeleted gives up the copies that a restored cell has fenced. None may be that of a tenant which exists.
-func discardDeleted(w *world, c *cell) {
+// discardFenced gives up the copies that a restored cell has fenced. None may be that of a tenant which exists, unless the tenant
+// has moved away from a cell that had forked before its backup: that cell cannot tell whether the move took its writes along.
+func discardFenced(w *world, b *backup) {
+	c := b.cell
 	for _, id := range namedByDoctor(w, c, divergedCopies) {
-		if slices.ContainsFunc(w.tenants, func(t *tenant) bool { return t.ID == id && t.Status != model.Deleted }) {
+		exists := func(t *tenant) bool { return t.ID == id && t.Status != model.Deleted && (t.cell == c || !b.forked) }
+		if slices.ContainsFunc(w.tenants, exists) {
 			w.fail("fence", "the restored cell %s has fenced the tenant %s, which was not deleted", c, id)
 		}
 		w.must("cell", "discard", c.name, "--yes", id)

@@ -90,6 +90,7 @@ type cell struct {
 	ownKey            string
 	member, dedicated bool
 	restored          bool // from a backup, at any time
+	recovered         bool // from a surviving node, at any time
 	settings          map[string]string
 	changes           changeList
 }
