@@ -137,7 +137,7 @@ type Service struct {
 	top             *health.Top
 	txNumbers       *transaction.Numbers
 	operations      operations
-	residents       residentList
+	residents       members.ResidentList
 	auditHeadsEvery time.Duration
 	authFailures    authFailures
 

@@ -1,12 +1,13 @@
-package apierror
+package apierror_test
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/hivellm/nexus/api/apierror"
 )
 
 func TestManual_ExplainsEveryCode(t *testing.T) {
@@ -15,10 +16,11 @@ func TestManual_ExplainsEveryCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	found := regexp.MustCompile("(?m)^\\| `([A-Z_]+)` \\| [0-9]+ \\| (?:yes|no) \\| [0-9]+ \\|").FindAllStringSubmatch(string(page), -1)
-	explained := map[Code]string{}
+	codes := slices.Sorted(slices.Values(apierror.Codes()))
+	explained := map[apierror.Code]string{}
 	for _, row := range found {
-		code := Code(row[1])
-		if _, known := codes[code]; !known {
+		code := apierror.Code(row[1])
+		if !slices.Contains(codes, code) {
 			t.Errorf("docs/reference/errors.md explains a code that api/apierror/code.go does not have. Delete the row, or correct its code:\n%s", row[0])
 		}
 		if explained[code] != "" {
@@ -26,12 +28,12 @@ func TestManual_ExplainsEveryCode(t *testing.T) {
 		}
 		explained[code] = row[0]
 	}
-	for _, code := range slices.Sorted(maps.Keys(codes)) {
+	for _, code := range codes {
 		retry := "no"
-		if codes[code].Retryable {
+		if code.Traits().Retryable {
 			retry = "yes"
 		}
-		row := fmt.Sprintf("| `%s` | %d | %s | %d |", code, codes[code].Status, retry, codes[code].Exit)
+		row := fmt.Sprintf("| `%s` | %d | %s | %d |", code, code.Traits().Status, retry, code.Traits().Exit)
 		switch explained[code] {
 		case row:
 		case "":

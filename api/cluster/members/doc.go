@@ -8,6 +8,7 @@
 //	Group.Enter                    counts requests in progress, and refuses new ones while the node is being drained
 //	Group.WatchSettings            on the leader: compares settings, and hands over if only other voters have the hub
 //	Group.FinalizeUpgrade          raises the cluster's feature level to what all members support
+//	ResidentList                   on the leader: decides when to tell the others which tenants it has in memory
 //
 // Invariants: nothing here costs the quorum. The progress of a member that is leaving is in the log and the configuration,
 // so the next leader can continue.

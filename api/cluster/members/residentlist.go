@@ -1,4 +1,4 @@
-package api
+package members
 
 import (
 	"slices"
@@ -14,15 +14,15 @@ import (
 // ones change with every request, and any of these lists serves a new leader equally well.
 const fullListEvery = 10 * time.Second
 
-// residentList is the last list of tenants in memory that this leader has sent to the other nodes.
-type residentList struct {
+// ResidentList is the last list of tenants in memory that this leader has sent to the other nodes.
+type ResidentList struct {
 	mu     sync.Mutex
 	last   []tenancy.ID // guarded by mu
 	listed time.Time    // guarded by mu: when last was found to be current
 }
 
 // Changed returns what list returns if that differs from the last one, otherwise nil. A list is full with most tenants.
-func (r *residentList) Changed(list func() []tenancy.ID, most int) []tenancy.ID {
+func (r *ResidentList) Changed(list func() []tenancy.ID, most int) []tenancy.ID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.last) == most && time.Since(r.listed) < fullListEvery {

@@ -1,4 +1,4 @@
-package api
+package members
 
 import (
 	"testing"
@@ -12,7 +12,7 @@ func TestResidents_AFullListIsRarelyRenewed(t *testing.T) {
 	const most, ticks, pause = 8, 300, 100 * time.Millisecond
 	for size, want := range map[int]int{most: int(ticks * pause / fullListEvery), most - 1: ticks} {
 		synctest.Test(t, func(t *testing.T) {
-			var r residentList
+			var r ResidentList
 			listed, sent := 0, 0
 			changing := func() []tenancy.ID {
 				listed++
