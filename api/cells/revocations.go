@@ -123,6 +123,15 @@ func (p *Placer) RevokeLostKey(ctx context.Context, id string) (former fsm.Forme
 	return former, nil
 }
 
+// RefuseRotation returns the error for the rotation of a key of which this cell has no record. It runs on the leader.
+func (p *Placer) RefuseRotation(ctx context.Context, id string) error {
+	former, err := p.formerKey(ctx, id)
+	if err != nil || former.Tenant.IsZero() {
+		return cmp.Or(err, fsm.ErrKeyUnknown)
+	}
+	return apierror.New(apierror.NotFound, `The key cannot be rotated, since the data of its tenant %s no longer has it. An import may bring it back, unless you run "nexus key revoke %s"`, former.Tenant, id)
+}
+
 func (p *Placer) formerKey(ctx context.Context, id string) (fsm.FormerKey, error) {
 	cells := p.cells()
 	if !cells.Member() {

@@ -9,7 +9,6 @@ import (
 	"github.com/hivellm/nexus/api/admission"
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/api/cluster/operation"
-	"github.com/hivellm/nexus/fsm"
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/hivehub"
 	"github.com/hivellm/nexus/tenancy"
@@ -116,20 +115,33 @@ func (a *Admin) endKey(ctx context.Context, id string, successor *tenancy.KeyRec
 	return made, index, err
 }
 
-func (a *Admin) rotateKey(ctx context.Context, _ tenancy.Principal, rotation Rotation) (Issued, uint64, error) {
+func (a *Admin) rotateKey(ctx context.Context, p tenancy.Principal, rotation Rotation) (Issued, uint64, error) {
 	old, ok := a.config.Machine.Registry().Key(rotation.ID)
 	if !ok {
-		return Issued{}, 0, fsm.ErrKeyUnknown
+		return Issued{}, 0, a.config.Placer.RefuseRotation(ctx, rotation.ID)
 	}
-	if !old.Live(a.config.Node.NowMs()) {
+	nowMs := a.config.Node.NowMs()
+	if !old.Live(nowMs) {
 		return Issued{}, 0, apierror.New(apierror.Conflict, "Key %s is revoked or expired: create a new key instead", rotation.ID)
 	}
-	record := *old
+	if rotation.GraceMs > 0 && rotation.GraceMs < old.GraceUntilMs-nowMs {
+		return Issued{}, 0, apierror.New(apierror.Conflict, "Key %s has a longer grace period from an earlier rotation, which cannot be shortened: "+
+			"rotate it without a grace period, or revoke it", rotation.ID)
+	}
+	issued, index, err := a.replaceKey(ctx, *old, &command.Rotation{KeyID: rotation.ID, GraceMs: rotation.GraceMs})
+	// The command leaves the grace period of an earlier rotation as it is.
+	if old, ok = a.config.Machine.Registry().Key(rotation.ID); err == nil && ok && rotation.GraceMs == 0 && old.GraceUntilMs != 0 {
+		_, index, err = a.revokeKey(ctx, p, rotation.ID)
+	}
+	return issued, index, err
+}
+
+// replaceKey issues a key with the rights of a record.
+func (a *Admin) replaceKey(ctx context.Context, record tenancy.KeyRecord, ending *command.Rotation) (Issued, uint64, error) {
 	record.RevokedAtMs = 0
 	record.GraceUntilMs = 0
 	record.AuthVersion = 1
-	ending := &command.Rotation{KeyID: rotation.ID, GraceMs: rotation.GraceMs}
-	if old.Narrowing.HubID != "" {
+	if record.Narrowing.HubID != "" {
 		return a.rotateHubKey(ctx, record, ending)
 	}
 	return a.proposeKey(ctx, record, ending)
