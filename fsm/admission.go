@@ -134,6 +134,8 @@ func (r *roster) amend(a command.Admission, nowMs int64) (*command.Admission, er
 			key.Tenant = id
 			keys = append(keys, key)
 		case revokedForGood(&key):
+		case r.identity(holder) == "" && (a.Account.UserID != "" || r.standing(id).Exists()): // the file's tenant is known, so --into does not apply
+			return nil, refuseImport(`key %s belongs to tenant %s, whose identity was lost with it: give that tenant up with "nexus tenant delete id:%[2]s", or add --new-keys`, key.ID, holder)
 		case r.identity(holder) == "":
 			return nil, refuseImport("key %s belongs to tenant %s, whose identity was lost with it: if the file is of that tenant, add --into id:%[2]s", key.ID, holder)
 		default:

@@ -215,6 +215,18 @@ func (d Directory) FormerKey(id string) (FormerKey, error) {
 	})
 }
 
+// EndedAmong returns those of the keys that the service has revoked or rotated.
+func (d Directory) EndedAmong(ids []string) ([]string, error) {
+	return consult(d, func(r *roster) []string {
+		return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+			revoked, _, err := readAnyRevocation(r.sys, tenancy.RouteOfKey(id))
+			r.note(err)
+			key, known := r.keys.Get(id)
+			return !revoked && !(known && key.RevokedAtMs != 0)
+		})
+	})
+}
+
 // TenantKey names a key of a tenant.
 type TenantKey struct {
 	ID     string

@@ -32,6 +32,8 @@ type Source struct {
 	Named bool
 	// Into is the tenant that the operator has named, or zero.
 	Into tenancy.ID
+	// Replaced has the ids of the file's keys for which the import brings new ones, in the order of those, which come first.
+	Replaced []string
 }
 
 type importQuestion struct {
@@ -59,6 +61,8 @@ type Grant struct {
 	Issued tenancy.ID
 	// Keys are the facts about the keys of the tenant itself. They may be newer than the file.
 	Keys []tenancy.Fact
+	// Revoked are those of Source.Replaced that no longer work, and so get no replacement.
+	Revoked []string
 }
 
 // plan runs on the leader of the home, or of a single cluster.
@@ -102,6 +106,9 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 		return plan, apierror.New(apierror.BadRequest, "The file's tenant is not served here. Use --same-tenant to bring it in with its keys, or --name NAME for a copy with new keys")
 	default:
 		plan.Tenant = q.CopyID
+	}
+	if plan.Revoked, err = i.Machine.Directory().EndedAmong(q.Replaced); err != nil {
+		return plan, err
 	}
 	if plan.Cell, err = i.chooseCell(&q, from, a, original); err != nil {
 		return plan, err

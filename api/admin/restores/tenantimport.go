@@ -145,7 +145,7 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 	if r.Nonce == (tenancy.Route{}) {
 		return nil, apierror.New(apierror.BadRequest, "The import has no nonce")
 	}
-	if len(r.Keys) > command.MaxImportedKeys {
+	if max(len(r.Keys), len(r.Replaced)) > command.MaxImportedKeys {
 		return nil, apierror.New(apierror.PayloadTooLarge, "An import may have %d keys that work, and this one has %d: "+
 			"create a tenant, and give it the data with --into and --from-other-tenant", command.MaxImportedKeys, len(r.Keys))
 	}
@@ -235,10 +235,22 @@ func (a *Admin) check(ctx context.Context, r *TenantImport, id tenancy.ID) (ok a
 	if err := a.checkLimits(r, &ok); err != nil {
 		return ok, err
 	}
+	ok.dropReplacements(r.Replaced)
 	if !r.NewKeys {
 		ok.addNewerKeys()
 	}
 	return ok, a.confirmUser(ctx, r, &ok)
+}
+
+// dropReplacements leaves out the new keys whose originals were revoked after the file was made.
+func (ok *allowed) dropReplacements(originals []string) {
+	var kept []tenancy.KeyRecord
+	for i, key := range ok.Keys {
+		if i >= len(originals) || !slices.Contains(ok.grant.Revoked, originals[i]) {
+			kept = append(kept, key)
+		}
+	}
+	ok.Keys = kept
 }
 
 // addNewerKeys adds the keys that the tenant has got after the file was made, and the grace periods of their predecessors.

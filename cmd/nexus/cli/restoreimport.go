@@ -168,7 +168,7 @@ func (t *tenantImport) report(done tenantcopy.Result) error {
 		t.printer().Note("the listed keys work. Revoke any that was revoked elsewhere after the file was made")
 	}
 	if t.Request.NewKeys {
-		t.printer().Note("no former key reaches this tenant. The listed ones replace those that worked at %s: revoke any that is no longer wanted, and create later ones again", moment)
+		t.printer().Note("no former key reaches this tenant. The listed ones replace those that worked at %s and were not revoked here since: revoke any that is no longer wanted, and create later ones again", moment)
 	}
 	if t.LeftHubKeys {
 		t.printer().Note(`keys that HiveHub has generated are not replaced: "nexus key create" makes new ones, with --hub for a HiveHub user`)

@@ -157,6 +157,40 @@ func TestRestore_ACopyGetsNewKeys(t *testing.T) {
 	}
 }
 
+func TestRestore_ReplacesNoKeyThatHasEndedSinceTheFile(t *testing.T) {
+	for _, place := range []string{"home", "east"} {
+		t.Run(place, func(t *testing.T) {
+			withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+				operator := commandLine{s: s, via: home}
+				shop, _ := s.tenantIn(home, "shop", place)
+				var fired types.Key
+				s.operate(home, http.MethodPost, "/admin/keys", types.KeyRequest{Name: "fired", TenantID: shop.ID}).into(t, &fired)
+				file := operator.save("tenant", "export", "shop")
+				expect(t, "the revocation", s.operate(home, http.MethodDelete, "/admin/keys/"+fired.KeyID, nil), "")
+				operator.importKey(file, "--name", "copy")
+				s.deleteTenant(shop.ID)
+				operator.importKey(file, "--same-tenant", "--new-keys")
+			})
+		})
+	}
+}
+
+func TestKeys_ARotationEndsTheGracePeriodOfAnEarlierOne(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
+		_, key := s.tenantIn(home, "shop", "east")
+		rotate := func(seconds int, want types.Code) {
+			t.Helper()
+			expect(t, "the rotation", s.operate(home, http.MethodPost, "/admin/keys/"+key.KeyID+"/rotate", map[string]any{"grace_seconds": seconds}), want)
+		}
+		rotate(3000, "")
+		rotate(3000, "") // the first answer may have been lost
+		rotate(10, types.CodeConflict)
+		s.wantNodes(key.Key, 0)
+		rotate(0, "")
+		expect(t, "the old key", home.send(0, key.Key, http.MethodGet, "/databases", nil), types.CodeInvalidToken)
+	})
+}
+
 func TestRestore_ATenantLeavesForAnotherServiceAndReturns(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
 		abroad := newService(t, 1)

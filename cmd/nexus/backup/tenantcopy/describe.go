@@ -68,7 +68,7 @@ func (t *Import) describeKeys() error {
 	if err != nil {
 		return err
 	}
-	var keys []tenancy.KeyRecord
+	var replacements, keys []tenancy.KeyRecord
 	t.secrets = map[string]string{}
 	for _, key := range t.Image.Registry().KeysOf(t.Account.ID) {
 		if key.Narrowing.Parent != "" || key.Temporary() || key.ExpiresAtMs != 0 && key.ExpiresAtMs <= nowMs {
@@ -85,7 +85,8 @@ func (t *Import) describeKeys() error {
 			if err != nil {
 				return err
 			}
-			keys = append(keys, renewed)
+			replacements = append(replacements, renewed)
+			r.Replaced = append(r.Replaced, key.ID)
 			t.secrets[renewed.ID] = text
 		}
 		if r.NewKeys {
@@ -95,6 +96,7 @@ func (t *Import) describeKeys() error {
 			keys = append(keys, key)
 		}
 	}
+	keys = append(replacements, keys...)
 	for i := range keys { // the service may add as many newer keys as a record has facts
 		if surplus := len(keys) - len(r.Revoked) - (command.MaxImportedKeys - tenancy.MaxFacts); surplus > 0 && keys[i].RevokedAtMs != 0 && keys[i].GraceUntilMs <= nowMs {
 			r.Revoked = append(r.Revoked, tenancy.RouteOfKey(keys[i].ID))
