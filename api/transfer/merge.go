@@ -130,8 +130,6 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 			if at, found := slices.BinarySearch(keys, name); !found {
 				keys = slices.Insert(keys, at, name)
 				values = slices.Insert(values, at, value.Null)
-			} else {
-				values[at] = value.Null // the empty text of GraphML
 			}
 		}
 	}

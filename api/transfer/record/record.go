@@ -80,8 +80,8 @@ type Record struct {
 	// LinkCells has pairs of a property and its value, for the columns of a merged row that have links. Its node has them unless the database
 	// has refused the row, whose links then stay as they are.
 	LinkCells []value.Value
-	// Empty names the properties for which a merged entity has an empty cell or a null. DeletesEmpty deletes their stored values. Without it,
-	// a stored value stops the import.
+	// Empty names the properties for which a merged entity has an empty cell or a null. DeletesEmpty deletes their stored values, or
+	// replaces them if the record has the empty string. Without it, a stored value stops the import.
 	Empty        []string
 	DeletesEmpty bool
 	// KeepsLinks says that a merged node keeps the links which were made from a property that changes. Without it, such a link stops the import.

@@ -58,3 +58,32 @@ func TestTable_TakesNoMeaningFromOrderOrWords(t *testing.T) {
 		one("a.csv", "id,kind\n"+strings.Repeat("1,Total\n", 2000), "totals=skip", "left out: 2000 rows with totals"),
 	)
 }
+
+func TestTable_AsksWhereANameFitsTwice(t *testing.T) {
+	users := func(name, text, options string, want ...string) reading {
+		return reading{[]string{"users.csv", "id\n1\n2\n", "teams.csv", "id\n1\n", name, text}, options, want}
+	}
+	coded := []string{"customers.csv", "code\n1\n", "suppliers.csv", "code\n1\n", "invoices.csv", "id,code\n7,1\n"}
+	const ids = "id=customers.csv=code&id=suppliers.csv=code"
+	checkAll(t,
+		one("users.csv", "id,team,id\n2,red,1\n", "merge=true", "refused", "--id users.csv=id or --id users.csv=id_2"),
+		one("users.csv", "id,team,id\n2,red,1\n", "merge=true&id=id_2", "[User]1"),
+		one("knows.csv", "source,target,target\n1,2,3\n", "type=KNOWS", "refused", "either target or target_2"),
+		one("users.csv", "_id,ID\n1,2\n", "merge=id", "refused", "it fits both _id and ID"),
+		one("users.csv", "_id,ID\n1,2\n", "merge=ID", "ID:long=2"),
+		users("tickets.csv", "id,user_id,user_id\n5,1,2\n", "", "refused", "either user_id or user_id_2"),
+		users("calls.csv", "source,target,user_id,team_id\n1,2,2,1\n", "type=calls.csv=CALLED", "refused", "source and target, or user_id and team_id"),
+		reading{coded, ids, []string{"refused", "--link invoices.csv=code:HAS_CUSTOMER:Customer or --link invoices.csv=code:HAS_SUPPLIER:Supplier"}},
+		reading{coded, ids + "&link=invoices.csv=code:HAS_SUPPLIER:Supplier", []string{"[HAS_SUPPLIER]"}},
+	)
+}
+
+func TestTable_CreatesEndsWithTheKeysOfTheFile(t *testing.T) {
+	const fromPandas = "source,target\n1,2.0\n2,3.0\n"
+	checkAll(t,
+		one("knows.csv", fromPandas, "", "refused", "--column target:long or --column target:string"),
+		one("knows.csv", fromPandas, "column=target:long", "[KNOWS]1>2", "[KNOWS]2>3"),
+		one("knows.csv", fromPandas, "column=target:string", "[KNOWS]1>2.0"),
+		reading{[]string{"users.csv", "id\n1\n", "tickets.csv", "id,user_id\n5,007\n6,7\n"}, "ends=create", []string{"[User]007 id:string=007", "[User]7 id:long=7"}},
+	)
+}

@@ -40,6 +40,19 @@ func (t roleFinder) refuseDoubts() error {
 	return nil
 }
 
+// refuseVagueNames refuses an option that spells no column's name exactly, and fits several.
+func (t roleFinder) refuseVagueNames() error {
+	for _, option := range columnOptions {
+		for _, text := range t.given[option] {
+			name, _, _ := strings.Cut(text, ":")
+			if fit := t.columnsLike(name); len(fit) > 1 && sheet.Fold(name) != "" && t.column(name).name != name {
+				return &OptionError{option, text, fmt.Sprintf("it fits both %s and %s: spell the name as in the header", fit[0].name, fit[1].name)}
+			}
+		}
+	}
+	return nil
+}
+
 // refuseRivals refuses a key or an end that was chosen by its name, if another column has such a name too.
 func (t roleFinder) refuseRivals() error {
 	if !t.plain || t.edgeListed {

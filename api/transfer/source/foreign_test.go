@@ -228,7 +228,7 @@ func TestTable_AsksWhereTwoReadingsDiffer(t *testing.T) {
 		reading{[]string{"regions.csv", "id\n\"NA\"\n1\nx\n", "cities.csv", "id,regionId\n1,NA\n2,1\n"}, "header-line=1", []string{"refused", "--null cities.csv=NA"}},
 		reading{[]string{"a_1.csv", "id,v\n1,NA\n2,5\n", "a_2.csv", "id,v\n3,x\n"}, "", []string{"refused", "--null a_1.csv=NA"}},
 		one("a.txt", "#tea,#cake\nc,d\n", "format=edgelist&delimiter=,", "refused", "--comments"),
-		one("a.csv", "id,age\n1,\"\"\n", "merge=id&empty=delete", "[A]1 id:long=1\n"),
+		one("a.csv", "id,age\n1,\"\"\n", "merge=id&empty=delete", `[A]1 age:json="" id:long=1`),
 		one("a.csv", "from,to,rate\n0,9999,0\n", "", "refused", "--label"),
 		one("a.csv", "sep=;\nx;1\n", "names=k,v", "[A] k:string=x v:long=1\n"),
 		one("a.csv", "id,python\n1,3.10\n2,3.11\n3,3.12\n", "", "--column python:string"),

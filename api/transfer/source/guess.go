@@ -131,6 +131,9 @@ func (t roleFinder) guessRelationships() error {
 		from, to := t.edgeList()
 		switch {
 		case given > 0 || t.key != nil || t.given.one("label") != "" && from == nil:
+		case len(t.links) == 2 && from != nil && slices.ContainsFunc(t.links, func(l *column) bool { return l.at != from.at && l.at != to.at }):
+			return fmt.Errorf("the ends of the relationships may be %s and %s, or %s and %s: say --from %sCOLUMN:LABEL --to %[5]sCOLUMN:LABEL",
+				from.name, to.name, t.links[0].name, t.links[1].name, t.optionScope())
 		case len(t.links) == 2:
 			if err := t.takeLinksAsEnds(); err != nil {
 				return err
@@ -221,8 +224,10 @@ func (t roleFinder) guessEnds(keyed []*table) error {
 	return nil
 }
 
-// guessLinks makes a link of each column that is named like another table's key. If two columns are, it returns the question.
+// guessLinks makes a link of each column that is named like another table's key. It returns the question if two columns are named
+// like one key, or one column like the keys of two labels.
 func (t roleFinder) guessLinks(keyed []*table) (doubt error) {
+	given := len(t.links)
 	for _, other := range keyed {
 		label := other.labels[0]
 		linkType := "HAS_" + strings.ToUpper(other.labels[0])
@@ -231,16 +236,17 @@ func (t roleFinder) guessLinks(keyed []*table) (doubt error) {
 			names = append(names, other.key.name)
 		}
 		found := slices.DeleteFunc(t.columnsLike(names...), func(c *column) bool { return c == t.key || c.property == "" })
-		switch {
-		case len(found) == 0, slices.ContainsFunc(t.links, func(l *column) bool { return slices.Contains(found, t.columns[l.at]) }):
-		case len(found) > 1:
+		switch linked := slices.IndexFunc(t.links, func(l *column) bool { return slices.Contains(found, t.columns[l.at]) }); {
+		case linked >= given && t.links[linked].target != label:
+			l := t.links[linked]
+			doubt = fmt.Errorf("%s may name a node of %s or of %s: say --link %s%[1]s:%[5]s:%[2]s or --link %[4]s%[1]s:%[6]s:%[3]s, or --link %[4]snone", l.name, l.target, label, t.optionScope(), l.linkType, linkType)
+		case len(found) == 0, linked >= 0:
+		case len(found) > 1 && (t.key != nil || len(found) > 2 || found[1].repeats != found[0]): // without a key, Person.id|Person.id are two ends
 			doubt = fmt.Errorf("either %s or %s may name a node of %s: say --link %sCOLUMN:%s:%[3]s for each that does, or --link %[4]snone", found[0].name, found[1].name, label, t.optionScope(), linkType)
 		default:
 			t.plan.Guessed = true
-			for _, c := range t.columns {
-				if c == found[0] || c.repeats == found[0] && c != t.key {
-					t.link(c, linkType, label)
-				}
+			for _, c := range found {
+				t.link(c, linkType, label)
 			}
 		}
 	}

@@ -344,12 +344,13 @@ func (t *table) column(names ...string) *column {
 	return nil
 }
 
-// columnsLike returns all columns for which column could take one of the names, in the order of the names.
+// columnsLike returns all columns for which column could take one of the names, in the order of the names. A column counts also by the
+// name that it has repeated.
 func (t *table) columnsLike(names ...string) (found []*column) {
 	for _, name := range names {
 		folded := sheet.Fold(name)
 		for _, c := range t.columns {
-			if c.foldedName() == folded && !slices.Contains(found, c) {
+			if (c.foldedName() == folded || c.repeats != nil && c.repeats.foldedName() == folded) && !slices.Contains(found, c) {
 				found = append(found, c)
 			}
 		}

@@ -74,7 +74,7 @@ func (t *table) linkCells(cells []sheet.Cell) (pairs []value.Value) {
 		c, v := t.columns[link.at], value.Null
 		if !t.plan.Merge || c.property == "" || c.property == t.mergeProperty || t.isAbsent(c) || t.cell(c, cells) == "" && t.given.one("empty") != "delete" {
 			continue
-		} else if isBlank := t.isPlainText() && cells[c.at].Text == ""; !isBlank && !t.isNull(c, cells[c.at]) {
+		} else if !t.isNull(c, cells[c.at]) {
 			v, _ = t.parse(c, cells[c.at].Text) // an error is a bad line anyway
 		}
 		pairs = append(pairs, value.List([]value.Value{value.String(c.property), v}))

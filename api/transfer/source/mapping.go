@@ -38,7 +38,7 @@ func (p *Plan) addTables() (first error) {
 	}
 	run(checkHeader, bySurveyor(surveyor.settleTypes))
 	p.tables = slices.DeleteFunc(slices.Clone(all), func(t *table) bool { return t.preview.problem != nil })
-	run(byRoleFinder(roleFinder.doubtEdges), (*table).takeEnds, (*table).takeOptions)
+	run(byRoleFinder(roleFinder.refuseVagueNames), byRoleFinder(roleFinder.doubtEdges), (*table).takeEnds, (*table).takeOptions)
 	run(byRoleFinder(roleFinder.guessRelationships), byRoleFinder(roleFinder.refuseRivals), byRoleFinder(roleFinder.refuseDoubts))
 	run(bySurveyor(surveyor.settleValues), (*table).settle)
 	first = cmp.Or(first, p.alignTypes())
@@ -317,6 +317,11 @@ func (t *table) findTargets() error {
 		}
 		if own := t.columns[c.at]; own.missingIsNull && own.typ != stringType && !own.declared && (c.namedKey == nil || !isNumber(c.namedKey.typ.Kind)) {
 			return t.surveyor().doubtMissing(own) // it may be a key
+		}
+		if c.implied != nil && (c.namedKey == nil || !isNumber(c.namedKey.typ.Kind)) {
+			if fault := t.columns[c.at].doubtWholeKeys(); fault != nil {
+				return fault
+			}
 		}
 	}
 	return nil

@@ -114,10 +114,8 @@ func (n *impliedNode) give(sink Sink, r *record.Record, line int, key record.Key
 	r.Names = append(r.Names, n.labels...)
 	r.MergeKey = n.property
 	v := value.String(key.Text)
-	if n.integer {
-		if number, err := strconv.ParseInt(key.Text, 10, 64); err == nil {
-			v = value.Int(number)
-		}
+	if number, err := strconv.ParseInt(key.Text, 10, 64); n.integer && err == nil && strconv.FormatInt(number, 10) == key.Text { // 007 is another key than 7
+		v = value.Int(number)
 	}
 	if n.property != "" {
 		r.Set(n.property, v)
@@ -215,7 +213,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		if t.plan.Merge && (isNull || isBlank) && !t.isAbsent(c) {
 			r.Empty = append(r.Empty, c.property)
 		}
-		if isNull || isBlank && t.given.one("empty") != "" {
+		if isNull || isBlank && t.given.one("empty") == "keep" {
 			continue
 		}
 		v, err := t.parse(c, cells[c.at].Text)

@@ -65,6 +65,14 @@ func (c *column) respelled() (sheet.Place, string) {
 	return c.spellings.padded, version
 }
 
+// doubtWholeKeys asks about a column that creates nodes by numbers like 2.0, which pandas writes for 2 if a column has an empty cell.
+func (c *column) doubtWholeKeys() *record.Fault {
+	if whole := c.spellings.whole; !c.declared && c.typ.Kind == value.KindFloat && whole.Line > 0 && !c.spellings.broken {
+		return record.Faultf(whole.Line, c.at+1, "%s: %.40q may name its node by an integer or by this text: say --column %[1]s:long or --column %[1]s:string", c.name, whole.Text)
+	}
+	return nil
+}
+
 // respelledAmong returns the question that the numbers of several files would cause in one file, and whether they are keys there.
 func respelledAmong(family []member) (doubt error, isKey bool) {
 	var lengths uint64

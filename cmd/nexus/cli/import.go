@@ -146,10 +146,10 @@ func (r *importRun) run(ctx context.Context, paths []string) error {
 	return r.write(ctx, plan, job)
 }
 
-// takeMergeKeys lets --merge KEY stand for --merge=KEY, unless KEY is a file. It returns the other arguments.
+// takeMergeKeys lets --merge KEY stand for --merge=KEY, unless KEY is a file, or "false", which would not undo the flag. It returns the other arguments.
 func (r *importRun) takeMergeKeys(arguments []string) (paths []string) {
 	for i, argument := range arguments {
-		if _, err := os.Stat(argument); err != nil && argument != "-" && len(arguments) > len(r.afterMerge) && slices.Contains(r.afterMerge, i) {
+		if _, err := os.Stat(argument); err != nil && argument != "-" && argument != "false" && len(arguments) > len(r.afterMerge) && slices.Contains(r.afterMerge, i) {
 			r.options["merge"] = append(r.options["merge"], argument)
 		} else {
 			paths = append(paths, argument)
