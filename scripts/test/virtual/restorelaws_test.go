@@ -178,16 +178,16 @@ func TestRestore_ReplacesNoKeyThatHasEndedSinceTheFile(t *testing.T) {
 func TestKeys_ARotationEndsTheGracePeriodOfAnEarlierOne(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
 		_, key := s.tenantIn(home, "shop", "east")
-		rotate := func(seconds int, want types.Code) {
+		rotate := func(seconds int, want apierror.Code) {
 			t.Helper()
 			expect(t, "the rotation", s.operate(home, http.MethodPost, "/admin/keys/"+key.KeyID+"/rotate", map[string]any{"grace_seconds": seconds}), want)
 		}
 		rotate(3000, "")
 		rotate(3000, "") // the first answer may have been lost
-		rotate(10, types.CodeConflict)
+		rotate(10, apierror.Conflict)
 		s.wantNodes(key.Key, 0)
 		rotate(0, "")
-		expect(t, "the old key", home.send(0, key.Key, http.MethodGet, "/databases", nil), types.CodeInvalidToken)
+		expect(t, "the old key", home.send(0, key.Key, http.MethodGet, "/databases", nil), apierror.InvalidToken)
 	})
 }
 
