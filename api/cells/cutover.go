@@ -128,11 +128,15 @@ func (a *attempt) stateOf(registry *fsm.Registry, number tenancy.DatabaseID, exp
 func (a *attempt) recordUsage(ctx context.Context, finals []ledger.Final) error {
 	id := a.to.Tenant
 	view := a.Machine.Ledger()
+	account, exists := view.Account(id)
+	if !exists {
+		return fsm.ErrTenantUnknown
+	}
 	tick := &ledger.Tick{}
 	for _, f := range finals {
 		node, known := view.Cluster().NodeByID(f.Node)
 		if known && view.Book(id).LeaseOf(node.Number, f.Incarnation, f.Period).Spent != f.Spent {
-			tick.Settles = append(tick.Settles, ledger.Settle{Tenant: id, Node: node.Number, Incarnation: f.Incarnation, Period: f.Period, Spent: f.Spent})
+			tick.Settles = append(tick.Settles, ledger.Settle{Tenant: id, Node: node.Number, Incarnation: f.Incarnation, Period: f.Period, Spent: f.Spent, Admission: account.Admission})
 		}
 	}
 	if tick.Empty() {

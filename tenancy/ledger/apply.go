@@ -60,7 +60,7 @@ var (
 	// ErrPeriod means that the item names a billing period that it cannot apply to: one that is no longer stored, or
 	// that is not the current or the next one.
 	ErrPeriod = errors.New("the item does not apply to this billing period")
-	// ErrTenant means that the tenant is unknown or deleted.
+	// ErrTenant means that the tenant is unknown or deleted, or was imported since a report.
 	ErrTenant = apierror.Sentinel(apierror.NotFound, "no such tenant")
 	// ErrStale means that the item refers to a lease or share that has changed since the item was created.
 	ErrStale = errors.New("the lease or share has changed since the item was created")

@@ -72,11 +72,11 @@ func (s *applier) settle(t Settle) {
 	if n == nil {
 		return
 	}
-	b := s.book(t.Tenant)
-	if b == nil {
+	if account, ok := s.view.Account(t.Tenant); !ok || account.Admission != t.Admission {
 		s.refuse("settle", t.Tenant, t.Node, ErrTenant)
 		return
 	}
+	b := s.book(t.Tenant)
 	if t.Incarnation > n.Incarnation {
 		s.refuse("settle", t.Tenant, t.Node, ErrIncarnation)
 		return

@@ -1,5 +1,7 @@
 package ledger
 
+import "slices"
+
 // EncodeTick encodes a tick for the Raft log. The encoding is deterministic.
 func EncodeTick(t *Tick) ([]byte, error) {
 	w := newWriter()
@@ -34,20 +36,21 @@ func EncodeTick(t *Tick) ([]byte, error) {
 		w.uint(s.Fill)
 	})
 	writeList(w, t.Acks, func(w *writer, a Ack) { w.tenant(a.Tenant); w.period(a.Period); w.uint(a.Seq) })
+	writeAdmissions(w, t.Settles, func(s Settle) uint64 { return s.Admission })
 	return w.finish("a tick", t.Check())
 }
 
 // DecodeTick decodes what EncodeTick returned. Its errors wrap ErrFormat.
 func DecodeTick(data []byte) (*Tick, error) {
 	return decode("a tick", data, func(r *reader) *Tick {
-		return &Tick{
+		t := &Tick{
 			Period:  r.period(),
 			Opens:   readList(r, MaxTickItems, func(r *reader) Open { return Open{r.string(MaxNodeID), r.uint()} }),
 			Renews:  readList(r, MaxTickItems, func(r *reader) Renew { return Renew{r.node(), r.uint(), r.uint(), r.uint()} }),
 			Expires: readList(r, MaxTickItems, func(r *reader) Expire { return Expire{r.node(), r.uint()} }),
 			Turns:   readList(r, MaxTickItems, func(r *reader) Rollover { return Rollover{r.tenant(), r.period()} }),
 			Settles: readList(r, MaxTickItems, func(r *reader) Settle {
-				return Settle{r.tenant(), r.node(), r.uint(), r.period(), r.units(), r.units(), r.totals(), r.bool(), r.bool()}
+				return Settle{r.tenant(), r.node(), r.uint(), r.period(), r.units(), r.units(), r.totals(), r.bool(), r.bool(), 0}
 			}),
 			GiveUps: readList(r, MaxTickItems, func(r *reader) GiveUp { return GiveUp{r.tenant(), r.node(), r.uint()} }),
 			Grants: readList(r, MaxTickItems, func(r *reader) Grant {
@@ -56,6 +59,8 @@ func DecodeTick(data []byte) (*Tick, error) {
 			Shares: readList(r, MaxTickItems, func(r *reader) SetShare { return SetShare{r.tenant(), r.node(), r.rate(), r.uint()} }),
 			Acks:   readList(r, MaxTickItems, func(r *reader) Ack { return Ack{r.tenant(), r.period(), r.uint()} }),
 		}
+		readAdmissions(r, t.Settles, func(s *Settle) *uint64 { return &s.Admission })
+		return t
 	}, EncodeTick)
 }
 
@@ -76,13 +81,14 @@ func EncodeReport(p *Report) ([]byte, error) {
 		}
 		w.uints(e.Demand, e.GaveUp)
 	})
+	writeAdmissions(w, p.Entries, func(e Entry) uint64 { return e.Admission })
 	return w.finish("a report", p.Check())
 }
 
 // DecodeReport decodes what EncodeReport returned. Its errors wrap ErrFormat.
 func DecodeReport(data []byte) (*Report, error) {
 	return decode("a report", data, func(r *reader) *Report {
-		return &Report{Node: r.string(MaxNodeID), Incarnation: r.uint(), Seq: r.uint(), Applied: r.uint(),
+		p := &Report{Node: r.string(MaxNodeID), Incarnation: r.uint(), Seq: r.uint(), Applied: r.uint(),
 			Entries: readList(r, MaxReportEntries, func(r *reader) Entry {
 				e := Entry{Tenant: r.tenant(), Period: r.period(), Incarnation: r.uint(), Returned: r.units(), Drawn: r.units(), Spent: r.totals()}
 				e.Closed = r.bool()
@@ -93,5 +99,26 @@ func DecodeReport(data []byte) (*Report, error) {
 				e.Demand, e.GaveUp = r.uint(), r.uint()
 				return e
 			})}
+		readAdmissions(r, p.Entries, func(e *Entry) *uint64 { return &e.Admission })
+		return p
 	}, EncodeReport)
+}
+
+// writeAdmissions ends a message with the admission of each item, unless all are zero, as they are below feature level 24.
+func writeAdmissions[T any](w *writer, items []T, admission func(T) uint64) {
+	if !slices.ContainsFunc(items, func(item T) bool { return admission(item) != 0 }) {
+		return
+	}
+	for _, item := range items {
+		w.uint(admission(item))
+	}
+}
+
+func readAdmissions[T any](r *reader, items []T, admission func(*T) *uint64) {
+	if r.source.Len() == 0 {
+		return
+	}
+	for i := range items {
+		*admission(&items[i]) = r.uint()
+	}
 }

@@ -31,7 +31,7 @@ func (p *Planner) addReports(view View, tick *Tick, now int64) []reportedEntry {
 	for _, e := range entries {
 		tick.Settles = append(tick.Settles, Settle{
 			Tenant: e.Tenant, Node: e.node, Incarnation: e.Entry.Incarnation, Period: e.Period, Returned: e.Returned, Drawn: e.Drawn,
-			Spent: e.Spent, Closed: e.Closed, Unknown: e.Unknown,
+			Spent: e.Spent, Closed: e.Closed, Unknown: e.Unknown, Admission: e.Admission,
 		})
 		if e.GaveUp != 0 {
 			tick.GiveUps = append(tick.GiveUps, GiveUp{Tenant: e.Tenant, Node: e.node, Seq: e.GaveUp})

@@ -49,6 +49,8 @@ type Entry struct {
 	// GaveUp releases a rate share that the node no longer uses, by naming the tick that set it. It is 0 if there is
 	// none.
 	GaveUp uint64
+	// Admission is that of the account which the node knew. See [Settle].
+	Admission uint64
 }
 
 // Check returns an error if the report is malformed.

@@ -82,6 +82,9 @@ type Settle struct {
 	// Unknown means that the usage since the process's last report cannot be determined, for example after a power
 	// loss. It requires Closed, and the counts in this item are ignored.
 	Unknown bool
+	// Admission is that of the account which the node knew. If the tenant has been deleted and imported since, the counts may be
+	// those of a lease that is gone, so the item is refused. A node whose lease goes on reports them again.
+	Admission uint64
 }
 
 // GiveUp frees a rate share that its node has stopped using. Seq is the tick that set the share.

@@ -28,6 +28,8 @@ type control struct {
 	closing []closedPeriod
 	// deleted means that the tenant was deleted: its tracker is closed and no more usage is counted.
 	deleted bool
+	// admission is that of the account when the tenant was last synced.
+	admission uint64
 	// surrendered means that the tenant is fenced for a move, and that its usage has been passed on (Meter.Surrender).
 	surrendered bool
 	// sentNs is when the tenant's usage was last reported, and lastReport the number of the first report in that batch.
@@ -57,6 +59,9 @@ func (m *Meter) syncTenant(t *Tenant, view View, now int64) {
 	book := view.Book(t.id)
 	before := c.holding
 	node, _ := view.Cluster().NodeByID(m.header.node)
+	if account.Admission != c.admission && !m.followImport(t, account, book, node) {
+		return
+	}
 	c.holding, _ = ledger.HoldingOf(view, m.header.node, m.header.incarnation, t.id)
 	h := c.holding
 	delete(m.watched, t)

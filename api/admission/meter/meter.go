@@ -229,6 +229,7 @@ func (m *Meter) add(id tenancy.ID, view View, now int64) (*Tenant, error) {
 	account, _ := view.Account(id)
 	t := &Tenant{id: id, meter: m, billed: account.UserID != ""}
 	t.control.tracker = ledger.NewTracker(id, h.Period, m.header.incarnation)
+	t.control.admission = account.Admission
 	t.limiter.Store(&limiter{rateLimit: m.rates.of(rateLimit{})})
 	t.lastNs.Store(now)
 	if account.Status == tenancy.StatusDeleted {

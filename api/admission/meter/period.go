@@ -3,6 +3,7 @@ package meter
 import (
 	"slices"
 
+	"github.com/hivellm/nexus/tenancy"
 	"github.com/hivellm/nexus/tenancy/ledger"
 )
 
@@ -55,6 +56,20 @@ func (m *Meter) closeDeleted(t *Tenant) {
 	c.deleted = true
 	m.trackClosed(t, c.tracker, old.slot)
 	m.reportNow(t) // report now: the tenant's book is deleted as soon as its known leases are settled
+}
+
+// followImport handles a tenant that was imported again, whether or not this node has seen its deletion. Its counters go on only if the ledger
+// still has what they have reported, as after a move away and back. Otherwise it returns false, and the tenant's next request begins new ones.
+func (m *Meter) followImport(t *Tenant, account *tenancy.Account, book *ledger.Book, node ledger.Node) bool {
+	c := &t.control
+	c.admission = account.Admission
+	lease := book.LeaseOf(node.Number, m.header.incarnation, c.tracker.Period)
+	reported := lease.Spent != ledger.Totals{} || lease.Returned != ledger.Units{} // a new book may have a lease that was only granted
+	if account.Status == tenancy.StatusDeleted || !c.deleted && reported {
+		return true
+	}
+	m.removeTenant(t)
+	return false
 }
 
 // trackClosed keeps reporting a closed billing period until the state machine has recorded its final usage.

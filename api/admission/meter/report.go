@@ -149,6 +149,9 @@ func (m *Meter) appendEntries(entries []ledger.Entry, t *Tenant, view View, node
 		}
 		entries = append(entries, e)
 	}
+	for i := before; i < len(entries); i++ {
+		entries[i].Admission = c.admission
+	}
 	if len(entries) > before {
 		c.sentNs = now
 		c.lastReport = m.seq + 1

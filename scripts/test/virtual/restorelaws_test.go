@@ -166,7 +166,7 @@ func TestRestore_ReplacesNoKeyThatHasEndedSinceTheFile(t *testing.T) {
 				var fired types.Key
 				s.operate(home, http.MethodPost, "/admin/keys", types.KeyRequest{Name: "fired", TenantID: shop.ID}).into(t, &fired)
 				file := operator.save("tenant", "export", "shop")
-				expect(t, "the revocation", s.operate(home, http.MethodDelete, "/admin/keys/"+fired.KeyID, nil), "")
+				expect(t, "the revocation", s.operate(home, http.MethodPost, "/admin/keys/"+fired.KeyID+"/revoke", nil), "")
 				operator.importKey(file, "--name", "copy")
 				s.deleteTenant(shop.ID)
 				operator.importKey(file, "--same-tenant", "--new-keys")
