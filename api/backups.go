@@ -15,14 +15,15 @@ import (
 )
 
 // Backup writes a backup of the cluster or, unless tenant is "", of one tenant, with everything that was acknowledged before the
-// call. Errors are *apierror.Error; after one, what was written is not a valid backup.
-func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string, out io.Writer) error {
+// call. Errors are *apierror.Error; after one, what was written is not a valid backup. A diverged copy is written only if namesCell
+// says that the caller has asked for this cell, since it may lack acknowledged writes.
+func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string, namesCell bool, out io.Writer) error {
 	registry, err := s.gate.Registry(ctx, p, tenancy.PermissionBackup)
 	if err != nil {
 		return err
 	}
 	only, _ := tenancy.ParseID(tenant) // zero for the cluster
-	if residence, _ := registry.Residence(only); tenant != "" && residence.Phase != tenancy.PhaseDiverged {
+	if residence, _ := registry.Residence(only); tenant != "" && (residence.Phase != tenancy.PhaseDiverged || !namesCell) {
 		account, err := admission.FindTenant(registry, tenant)
 		if err != nil {
 			return s.Explain(err)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
+	"github.com/hivellm/nexus/api/types"
 )
 
 // mediaBinary is the media type of backups and of the records in them.
@@ -17,7 +18,7 @@ const backupBufferBytes = 64 << 10
 // backup is GET /admin/backup and GET /admin/tenants/{id}/export.
 func (s *Server) backup(c *call) error {
 	out := bufio.NewWriterSize(binaryResponse{c}, backupBufferBytes)
-	err := s.service.Backup(c.context, c.principal, c.parameter("id"), out)
+	err := s.service.Backup(c.context, c.principal, c.parameter("id"), c.request.Header.Get(types.HeaderCell) != "", out)
 	if err == nil {
 		err = out.Flush()
 	}

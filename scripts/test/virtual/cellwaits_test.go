@@ -139,6 +139,7 @@ func TestCells_AnyCellPassesCommandsAboutATenantOfARemovedCellToTheHome(t *testi
 func (s *service) acceptEarlierStay(c *cell, id string) {
 	s.t.Helper()
 	cli := commandLine{s: s, via: c}
+	expect(s.t, "an export that names no cell", s.operate(c, http.MethodGet, "/admin/tenants/"+id+"/export", nil), apierror.NotFound)
 	export := cli.save("tenant", "export", "id:"+id, "--cell", c.name)
 	cli.run(0, "cell", "discard", c.name, id, "--yes")
 	cli.imports(0, export, "--same-tenant")
