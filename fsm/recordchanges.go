@@ -50,6 +50,7 @@ func (b *tenantBatch) recordChange(record tenancy.Record, c *command.ChangeTenan
 		b.cells.endHolds(&record, tenancy.FactSuspension)
 		b.cells.endHolds(&record, tenancy.FactHubSuspension)
 	case hubStatus == "" || hubStatus == tenancy.StatusActive || b.cells.hubHasNoStatuses(): // otherwise the hub's resumption decides
+		record.End(tenancy.FactSuspension) // a resumption elsewhere may have ended the earlier hold, and must not end this one
 		b.beginHold(&record, holdOf(tenancy.FactSuspension, &c.Header))
 	}
 	b.putRecord(record)

@@ -175,6 +175,21 @@ func TestRestore_ReplacesNoKeyThatHasEndedSinceTheFile(t *testing.T) {
 	}
 }
 
+func TestRestore_AnEarlierResumptionEndsNoLaterSuspension(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, abroad := newService(t, 1), newService(t, 1)
+		here, there := commandLine{s: s, via: s.cells[0]}, commandLine{s: abroad, via: abroad.cells[0]}
+		shop, key := s.tenantIn(s.cells[0], "shop", "")
+		here.run(0, "tenant", "suspend", "shop")
+		there.bringBack(here.save("tenant", "export", "shop"))
+		here.run(0, "tenant", "resume", "shop")
+		s.deleteTenant(shop.ID)
+		there.run(0, "tenant", "suspend", "shop")
+		here.bringBack(there.save("tenant", "export", "shop"))
+		expect(t, "the key", s.cells[0].query(0, key.Key, "RETURN 1"), apierror.TenantSuspended)
+	})
+}
+
 func TestKeys_ARotationEndsTheGracePeriodOfAnEarlierOne(t *testing.T) {
 	withCells(t, func(t *testing.T, s *service, home, _ *cell) {
 		_, key := s.tenantIn(home, "shop", "east")
