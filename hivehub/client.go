@@ -278,6 +278,27 @@ func (c *Client) Keys(ctx context.Context, since Cursor) (Page[Key], error) {
 	return page(ctx, c, callKeys, since, decodeKeys)
 }
 
+// KeysOf returns the keys of a user. The hub has no such list, so it reads the whole feed.
+func (c *Client) KeysOf(ctx context.Context, userID string) (keys []Key, err error) {
+	var cursor Cursor
+	for range maxPages {
+		page, err := c.Keys(ctx, cursor)
+		if err != nil {
+			return nil, err
+		}
+		for _, key := range page.Rows {
+			if key.UserID == userID {
+				keys = append(keys, key)
+			}
+		}
+		if len(page.Rows)+len(page.Refused) == 0 || page.Next == cursor {
+			return keys, nil
+		}
+		cursor = page.Next
+	}
+	return nil, errManyPages
+}
+
 func page[Row any](ctx context.Context, c *Client, what call, since Cursor, decode func([]byte) (Page[Row], error)) (Page[Row], error) {
 	if err := checkCursor(since); err != nil {
 		return Page[Row]{}, invalidRequest(what, err)

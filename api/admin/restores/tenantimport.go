@@ -235,11 +235,35 @@ func (a *Admin) check(ctx context.Context, r *TenantImport, id tenancy.ID) (ok a
 	if err := a.checkLimits(r, &ok); err != nil {
 		return ok, err
 	}
+	if r.NewKeys {
+		if err := a.endHubKeys(ctx, &ok); err != nil {
+			return ok, err
+		}
+	}
 	ok.dropReplacements(r.Replaced)
 	if !r.NewKeys {
 		ok.addNewerKeys()
 	}
 	return ok, a.confirmUser(ctx, r, &ok)
+}
+
+// endHubKeys ends the keys that the tenant's user has at HiveHub. The user may have made or revoked some that no cell has heard of.
+func (a *Admin) endHubKeys(ctx context.Context, ok *allowed) error {
+	if a.config.Control == nil || ok.Account.UserID == "" {
+		return nil
+	}
+	all, revoked, err := a.config.Control.FeedKeys(ctx, ok.Account.UserID)
+	if err != nil {
+		return apierror.New(apierror.NotReady, "%s", err)
+	}
+	ended := make([]tenancy.Route, len(all))
+	for i, id := range all {
+		ended[i] = tenancy.RouteOfKey(id)
+	}
+	ended = append(ended, ok.Ended...)
+	ok.Ended = ended[:min(len(ended), command.MaxRoutes)]
+	ok.grant.Revoked = append(ok.grant.Revoked, revoked...)
+	return nil
 }
 
 // dropReplacements leaves out the new keys whose originals were revoked after the file was made.

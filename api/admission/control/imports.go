@@ -26,6 +26,25 @@ func (p *Plane) ConfirmImport(ctx context.Context, userID string, keys []tenancy
 	return status, kept, record, err
 }
 
+// FeedKeys returns the ids of the keys that the hub's feed has of a user, and those of them that the hub has revoked. The published
+// contract has no feed. The error is ErrNotAsked.
+func (p *Plane) FeedKeys(ctx context.Context, userID string) (all, revoked []string, err error) {
+	if p.Polls() {
+		return nil, nil, nil
+	}
+	keys, err := p.config.Client.KeysOf(ctx, userID)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", ErrNotAsked, err)
+	}
+	for _, key := range keys {
+		all = append(all, key.KeyID)
+		if key.RevokedAt != nil {
+			revoked = append(revoked, key.KeyID)
+		}
+	}
+	return all, revoked, nil
+}
+
 // confirmFromFeed is for the extended contract, in which the hub has a feed of its keys. It leaves out the hub's keys,
 // since the feed brings them as they are now. A revocation in the file stays.
 func (p *Plane) confirmFromFeed(ctx context.Context, userID string, keys []tenancy.KeyRecord) (_ tenancy.AccountStatus, kept []tenancy.KeyRecord, _ func() error, _ error) {

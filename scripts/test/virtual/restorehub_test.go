@@ -182,3 +182,22 @@ func TestImport_ThatWasInterruptedLetsNoKeyOfAUserIntoAServiceWithoutAHub(t *tes
 		wantNote(t, cli.imports(apierror.ExitUsage, export, "--same-tenant"), "--new-keys")
 	})
 }
+
+func TestImport_WithNewKeysEndsAKeyThatOnlyTheHubKnows(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		ann, cli := s.registerIn(east, "ann"), commandLine{s: s, via: home}
+		gone, _ := s.hub.Key(ann.token, "")
+		time.Sleep(3 * time.Second)
+		export := cli.save("tenant", "export", "id:"+ann.tenant)
+		s.giveUp(east)
+		_, later := s.hub.Key(ann.token, "")
+		s.hub.Revoke(ann.token, gone)
+		time.Sleep(3 * time.Second)
+		replacement := cli.importKey(export, "--same-tenant", "--new-keys", "--cell", "home")
+		time.Sleep(5 * time.Second)
+		home.must(t, replacement.Key, "RETURN 1")
+		for _, former := range []string{ann.key, later} {
+			expect(t, "a former key", home.query(0, former, "RETURN 1"), apierror.InvalidToken)
+		}
+	})
+}
