@@ -221,7 +221,7 @@ func TestIngest_MergeAsksOrFollowsTheFile(t *testing.T) {
 	)
 	for _, c := range []struct{ before, after, options, question, answer, query, want string }{
 		{fmt.Sprintf(node, `"Admin"`), fmt.Sprintf(node, ""), "merge=k&label=P", "--old-labels", "&old_labels=delete", "MATCH (n) RETURN labels(n)", `[[["P"]]]`},
-		{fmt.Sprintf(graphML, "admin"), fmt.Sprintf(graphML, ""), "merge&label=P", "--empty", "&empty=delete", "MATCH (n) RETURN n.role", "[[null]]"},
+		{fmt.Sprintf(graphML, "admin"), fmt.Sprintf(graphML, ""), "merge&label=P", "--empty", "&empty=delete", "MATCH (n) RETURN n.role", `[[""]]`},
 		{`{"id":"3.1"}`, `{"id":3.10}`, "merge&label=App", "--column id:string", "&column=id:string", "MATCH (n) RETURN count(n)", "[[1]]"},
 		{
 			"source,target,type,day\na,b,USES,31.01.2024\na,c,USES,open\n", "source,target,type,day\na,b,USES,31.01.2024\n", "merge&relationship_key=day",
