@@ -199,6 +199,6 @@ func TestCells_WithoutAHubWaitForNoUsageReport(t *testing.T) {
 		s.deleteTenant(tenant.ID)
 		s.says(home, "PATCH /admin/cells/east", `{"draining":true}`, `^200`)
 		time.Sleep(untilSilent)
-		s.says(home, "DELETE /admin/cells/east", "", `^200`)
+		s.says(home, "DELETE /admin/cells/east", "", `^204`)
 	})
 }
