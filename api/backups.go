@@ -24,7 +24,7 @@ func (s *Service) Backup(ctx context.Context, p tenancy.Principal, tenant string
 	}
 	only, _ := tenancy.ParseID(tenant) // zero for the cluster
 	if residence, _ := registry.Residence(only); tenant != "" && (residence.Phase != tenancy.PhaseDiverged || !namesCell) {
-		account, err := admission.FindTenant(registry, tenant)
+		account, err := admission.FindTenant(s.machine, tenant)
 		if err != nil {
 			return s.Explain(err)
 		}

@@ -94,7 +94,7 @@ func (s Tools) ToolTenantUsage(ctx context.Context, p tenancy.Principal, id stri
 	if err != nil {
 		return tenants.Usage{}, err
 	}
-	account, err := admission.FindTenant(registry, id)
+	account, err := admission.FindTenant(s.machine, id)
 	if err != nil {
 		return tenants.Usage{}, s.Explain(err)
 	}

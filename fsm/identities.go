@@ -246,6 +246,21 @@ func (d Directory) Standing(id tenancy.ID) (Standing, error) {
 	return consult(d, func(r *roster) Standing { return r.standing(id) })
 }
 
+// Lost returns the record of a tenant that this cell has lost. The home also has those of removed cells.
+func (d Directory) Lost(id tenancy.ID) (record tenancy.Record, lost bool, err error) {
+	if !d.machine.Registry().Cells().Member() {
+		return record, false, nil
+	}
+	record, err = consult(d, func(r *roster) tenancy.Record {
+		lost = r.cells.LostAt(id) != 0 || r.cells.Self == tenancy.HomeCell && r.standing(id).State == StateStranded
+		if !lost {
+			return tenancy.Record{}
+		}
+		return r.record(id)
+	})
+	return record, lost && err == nil, err
+}
+
 // Find returns the tenant that has the identity of an account from a file; zero if the service has never had it.
 func (d Directory) Find(account *tenancy.Account) (Standing, error) {
 	return consult(d, func(r *roster) Standing { return r.find(account) })

@@ -9,20 +9,30 @@ import (
 	"github.com/hivellm/nexus/tenancy"
 )
 
-// FindTenant finds an account by its id in text form. The error is a refusal.
-func FindTenant(registry *fsm.Registry, id string) (*tenancy.Account, error) {
+// FindTenant finds an account by its id in text form.
+func FindTenant(machine *fsm.StateMachine, id string) (*tenancy.Account, error) {
 	parsed, err := tenancy.ParseID(id)
 	if err != nil {
 		return nil, apierror.New(apierror.NotFound, "There is no tenant %q", id)
 	}
-	account, ok := registry.Account(parsed)
-	if !ok && registry.Cells().Member() && registry.Cells().LostAt(parsed) != 0 {
-		return nil, apierror.New(apierror.NotFound, `Tenant %s is lost: "nexus doctor" says how to restore it`, id)
+	registry := machine.Registry()
+	if account, ok := registry.Account(parsed); ok && registry.CheckOwned(parsed) == nil {
+		return account, nil
 	}
-	if !ok || registry.CheckOwned(parsed) != nil {
-		return nil, apierror.New(apierror.NotFound, "There is no tenant %q", id)
+	if _, lost := ExplainLost(machine, parsed, apierror.NotFound); lost != nil {
+		return nil, lost
 	}
-	return account, nil
+	return nil, apierror.New(apierror.NotFound, "There is no tenant %q", id)
+}
+
+// ExplainLost returns the name of a lost tenant, and the error that says what became of it. For any other tenant it returns neither.
+func ExplainLost(machine *fsm.StateMachine, id tenancy.ID, code apierror.Code) (name string, _ error) {
+	record, lost, err := machine.Directory().Lost(id)
+	if !lost {
+		return "", err
+	}
+	last, _ := record.Name()
+	return last.Name, apierror.New(code, `Tenant %s (%q) is lost. Bring it back with "nexus tenant import FILE --tenant id:%[1]s --same-tenant", or give it up with "nexus tenant delete id:%[1]s --yes"`, id, last.Name)
 }
 
 // FindDatabase finds a tenant's database by the name that a client gave, "" for the default one. The error is a refusal.

@@ -60,15 +60,6 @@ func (a *Admin) DeleteLost(ctx context.Context, id tenancy.ID) error {
 	return a.publishDeleted(ctx, s.Location)
 }
 
-// IsLost reports whether DeleteLost would delete a tenant.
-func (a *Admin) IsLost(id tenancy.ID) (bool, error) {
-	if cells := a.cells(); cells.LostAt(id) != 0 || cells.Self != tenancy.HomeCell {
-		return cells.LostAt(id) != 0, nil
-	}
-	s, err := a.Machine.Directory().Standing(id)
-	return s.State == fsm.StateStranded, err
-}
-
 // publishDeleted frees the name and the user of a tenant in the directory, whatever the clocks of its cell have said.
 func (a *Admin) publishDeleted(ctx context.Context, at tenancy.Location) error {
 	record, err := placements.call(ctx, a.links, tenancy.HomeCell, []tenancy.ID{at.Tenant})
@@ -76,12 +67,4 @@ func (a *Admin) publishDeleted(ctx context.Context, at tenancy.Location) error {
 		return err
 	}
 	return a.links.publish(ctx, &command.PublishTenants{Publications: []command.Publication{{Location: at, RevisionMs: record[0].RevisionMs + 1}}})
-}
-
-// LostRecord returns the record of a tenant that this cell has lost. The home also has those of removed cells.
-func (a *Admin) LostRecord(id tenancy.ID) (record tenancy.Record, lost bool, err error) {
-	if lost, err = a.IsLost(id); lost && err == nil {
-		record, err = a.Machine.Directory().Record(id)
-	}
-	return record, lost, err
 }

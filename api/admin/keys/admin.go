@@ -72,10 +72,10 @@ func (a *Admin) ListOfTenant(ctx context.Context, p tenancy.Principal, id string
 	if err != nil {
 		return nil, err
 	}
-	account, err := admission.FindTenant(registry, id)
+	account, err := admission.FindTenant(a.config.Machine, id)
 	if err != nil {
 		parsed, _ := tenancy.ParseID(id) // zero if it is none
-		if record, lost, unread := a.config.Cells.LostRecord(parsed); lost && unread == nil {
+		if record, lost, _ := a.config.Machine.Directory().Lost(parsed); lost {
 			return record.UnrevokedKeys(), nil
 		}
 		return nil, err

@@ -70,7 +70,7 @@ func (a *Admin) createKey(ctx context.Context, _ tenancy.Principal, spec Spec) (
 		AllowedFunctions: spec.Permissions, ExpiresAtMs: spec.ExpiresAtMs, AuthVersion: 1, Narrowing: tenancy.Narrowing{Binding: spec.Binding},
 	}
 	if !spec.Operator {
-		account, err := admission.FindTenant(a.config.Machine.Registry(), spec.Tenant)
+		account, err := admission.FindTenant(a.config.Machine, spec.Tenant)
 		if err != nil {
 			return Issued{}, 0, err
 		}

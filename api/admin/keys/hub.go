@@ -45,7 +45,7 @@ func (a *Admin) checkHub() error {
 }
 
 func (a *Admin) createHubKey(ctx context.Context, _ tenancy.Principal, order hubOrder) (Issued, uint64, error) {
-	account, err := admission.FindTenant(a.config.Machine.Registry(), order.Tenant)
+	account, err := admission.FindTenant(a.config.Machine, order.Tenant)
 	if err != nil {
 		return Issued{}, 0, err
 	}

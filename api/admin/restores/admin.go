@@ -150,11 +150,10 @@ func (a *Admin) Discard(ctx context.Context, p tenancy.Principal, id ID) error {
 // List lists a tenant's prepared and retained sets, oldest first, as a strong read sees them. The sets of its own copies come before all
 // others.
 func (a *Admin) List(ctx context.Context, p tenancy.Principal, tenant string) ([]Info, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
-	if err != nil {
+	if _, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead); err != nil {
 		return nil, err
 	}
-	id, sets, err := setsOf(registry, tenant)
+	id, sets, err := a.setsOf(tenant)
 	if err != nil {
 		return nil, a.config.Gate.Explain(err)
 	}

@@ -23,12 +23,12 @@ func (a *Admin) findTarget(id tenancy.ID, r *TenantImport) (*tenancy.Account, er
 	if err != nil {
 		return nil, err
 	}
-	if lost, err := a.config.Cells.IsLost(id); err != nil {
+	if _, lost, err := a.config.Machine.Directory().Lost(id); err != nil {
 		return nil, err
 	} else if lost {
 		return nil, cells.ErrLostTarget(id)
 	}
-	target, err := admission.FindTenant(a.config.Machine.Registry(), id.String())
+	target, err := admission.FindTenant(a.config.Machine, id.String())
 	switch {
 	case err != nil:
 		return nil, err

@@ -75,7 +75,7 @@ func (a *Admin) Import(ctx context.Context, p tenancy.Principal, in Import) (Imp
 func (a *Admin) FeatureLevel() uint32 { return a.config.Machine.FeatureLevel() }
 
 func (a *Admin) importTenant(ctx context.Context, _ tenancy.Principal, in Import) (ImportState, uint64, error) {
-	account, err := admission.FindTenant(a.config.Machine.Registry(), in.Tenant)
+	account, err := admission.FindTenant(a.config.Machine, in.Tenant)
 	if err != nil {
 		return ImportState{}, 0, err
 	}

@@ -27,7 +27,8 @@ func (a *Admin) describeSet(tenant tenancy.ID, set fsm.DatabaseSet) Info {
 
 // setsOf returns a tenant's sets, even if its user was deleted: they would keep its retained data from moving. An open import
 // has one set.
-func setsOf(registry *fsm.Registry, tenant string) (tenancy.ID, []fsm.DatabaseSet, error) {
+func (a *Admin) setsOf(tenant string) (tenancy.ID, []fsm.DatabaseSet, error) {
+	registry := a.config.Machine.Registry()
 	if id, err := tenancy.ParseID(tenant); err == nil {
 		if sets, deleted := registry.SetsOfDeletedUser(id); deleted {
 			return id, sets, nil
@@ -36,7 +37,7 @@ func setsOf(registry *fsm.Registry, tenant string) (tenancy.ID, []fsm.DatabaseSe
 			return id, []fsm.DatabaseSet{open.Set}, nil
 		}
 	}
-	account, err := admission.FindTenant(registry, tenant)
+	account, err := admission.FindTenant(a.config.Machine, tenant)
 	if err != nil {
 		return tenancy.ID{}, nil, err
 	}
@@ -45,7 +46,7 @@ func setsOf(registry *fsm.Registry, tenant string) (tenancy.ID, []fsm.DatabaseSe
 
 // findSet returns a tenant and one of its sets, or nil if it has no such set.
 func (a *Admin) findSet(id ID) (tenancy.ID, *fsm.DatabaseSet, error) {
-	tenant, sets, err := setsOf(a.config.Machine.Registry(), id.Tenant)
+	tenant, sets, err := a.setsOf(id.Tenant)
 	for _, set := range sets {
 		if set.ID == id.Set {
 			return tenant, &set, nil
@@ -73,7 +74,7 @@ func (a *Admin) commandSet(ctx context.Context, tenant tenancy.ID, build func(co
 }
 
 func (a *Admin) prepareRestore(ctx context.Context, _ tenancy.Principal, plan Plan) (Info, uint64, error) {
-	account, err := admission.FindTenant(a.config.Machine.Registry(), plan.Tenant)
+	account, err := admission.FindTenant(a.config.Machine, plan.Tenant)
 	if err != nil {
 		return Info{}, 0, err
 	}
@@ -187,7 +188,7 @@ func (a *Admin) verifySet(ctx context.Context, tenant tenancy.ID, set *fsm.Datab
 }
 
 func (a *Admin) discardRestore(ctx context.Context, _ tenancy.Principal, id ID) (struct{}, uint64, error) {
-	tenant, _, err := setsOf(a.config.Machine.Registry(), id.Tenant)
+	tenant, _, err := a.setsOf(id.Tenant)
 	if err != nil {
 		return struct{}{}, 0, err
 	}

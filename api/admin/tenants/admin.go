@@ -91,23 +91,10 @@ func (a *Admin) ListNamed(ctx context.Context, p tenancy.Principal, name string)
 	if err != nil {
 		return nil, a.config.Gate.Explain(err)
 	}
-	if present, lost := a.explainLost(last.Tenant, apierror.Conflict); present == name {
+	if present, lost := admission.ExplainLost(a.config.Machine, last.Tenant, apierror.Conflict); present == name {
 		return nil, lost
 	}
 	return nil, nil
-}
-
-// explainLost returns the name of a lost tenant, and the error that says what became of it. For any other tenant it returns neither.
-func (a *Admin) explainLost(id tenancy.ID, code apierror.Code) (name string, _ error) {
-	record, lost, err := a.config.Cells.LostRecord(id)
-	if err != nil {
-		return "", a.config.Gate.Explain(err)
-	}
-	if !lost {
-		return "", nil
-	}
-	last, _ := record.Name()
-	return last.Name, apierror.New(code, `Tenant %s (%q) is lost. Bring it back with "nexus tenant import FILE --tenant id:%[1]s --same-tenant", or give it up with "nexus tenant delete id:%[1]s --yes"`, id, last.Name)
 }
 
 // Elsewhere yields the tenants that this cell knows but does not own. Call it after one of the lists, which checks the permission.
@@ -134,16 +121,11 @@ func (a *Admin) LostCount() (int, error) {
 
 // Get returns one account, as a strong read sees it.
 func (a *Admin) Get(ctx context.Context, p tenancy.Principal, id string) (tenancy.Account, error) {
-	registry, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead)
-	if err != nil {
+	if _, err := a.config.Gate.Registry(ctx, p, tenancy.PermissionTenantRead); err != nil {
 		return tenancy.Account{}, err
 	}
-	account, err := admission.FindTenant(registry, id)
+	account, err := admission.FindTenant(a.config.Machine, id)
 	if err != nil {
-		parsed, _ := tenancy.ParseID(id) // zero if it is none
-		if _, lost := a.explainLost(parsed, apierror.NotFound); lost != nil {
-			return tenancy.Account{}, lost
-		}
 		return tenancy.Account{}, a.config.Gate.Explain(err)
 	}
 	return *account, nil
@@ -168,13 +150,13 @@ func (a *Admin) Delete(ctx context.Context, p tenancy.Principal, id string) erro
 
 func (a *Admin) deleteTenant(ctx context.Context, _ tenancy.Principal, id string) (struct{}, uint64, error) {
 	parsed, _ := tenancy.ParseID(id) // zero if it is none, which is not found below
-	if lost, err := a.config.Cells.IsLost(parsed); err != nil {
+	if _, lost, err := a.config.Machine.Directory().Lost(parsed); err != nil {
 		return struct{}{}, 0, err
 	} else if lost {
 		err := a.config.Cells.DeleteLost(ctx, parsed)
 		return struct{}{}, a.config.Machine.Applied(), err
 	}
-	account, err := admission.FindTenant(a.config.Machine.Registry(), id)
+	account, err := admission.FindTenant(a.config.Machine, id)
 	if err != nil {
 		return struct{}{}, 0, err
 	}

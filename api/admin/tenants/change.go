@@ -44,7 +44,7 @@ type changeExtension struct {
 
 // Update changes a tenant: its name, plan, limits, status or settings.
 func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) (tenancy.Account, error) {
-	account, unknown := admission.FindTenant(a.config.Machine.Registry(), change.ID)
+	account, unknown := admission.FindTenant(a.config.Machine, change.ID)
 	if form := change.Settings.Cypher; unknown == nil && form != nil && *form != account.Cypher { // here, since the leader may be of release 0.23.0
 		if err := a.config.Machine.Features().CheckIDFormChange(); err != nil {
 			return tenancy.Account{}, a.config.Gate.Explain(err)
@@ -62,7 +62,7 @@ func (a *Admin) Update(ctx context.Context, p tenancy.Principal, change Change) 
 }
 
 func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Change) (changed tenancy.Account, index uint64, err error) {
-	account, err := admission.FindTenant(a.config.Machine.Registry(), change.ID)
+	account, err := admission.FindTenant(a.config.Machine, change.ID)
 	if err != nil {
 		return tenancy.Account{}, 0, err
 	}

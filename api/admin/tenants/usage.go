@@ -63,7 +63,7 @@ func (a *Admin) strongUsage(ctx context.Context, p tenancy.Principal, permission
 	if err != nil {
 		return Usage{}, err
 	}
-	account, err := admission.FindTenant(registry, id)
+	account, err := admission.FindTenant(a.config.Machine, id)
 	if err != nil {
 		return Usage{}, a.config.Gate.Explain(err)
 	}

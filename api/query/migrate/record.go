@@ -48,7 +48,7 @@ func (x *Runner) RecordOfTenant(ctx context.Context, p tenancy.Principal, tenant
 	if err != nil {
 		return nil, false, err
 	}
-	account, err := admission.FindTenant(registry, tenant)
+	account, err := admission.FindTenant(x.config.Machine, tenant)
 	var found fsm.Database
 	if err == nil {
 		found, err = admission.FindDatabase(registry, account.ID, database)

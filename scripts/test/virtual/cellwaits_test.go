@@ -151,9 +151,11 @@ func TestCells_ALostTenantIsShownWithItsNameAndItsKeys(t *testing.T) {
 			cli, empty := commandLine{s: s, via: home}, east.copyOf(t)
 			shop, key := s.tenantIn(home, "shop", "east")
 			s.lose(east, givenUp, empty)
-			_, notes := cli.run(apierror.ExitNotFound, "tenant", "show", "id:"+shop.ID)
-			wantNote(t, notes, `("shop") is lost`)
-			_, notes = cli.run(apierror.ExitConflict, "tenant", "show", "shop")
+			for _, command := range [][]string{{"tenant", "show"}, {"tenant", "suspend"}, {"key", "create", "--name", "app", "--tenant"}} {
+				_, notes := cli.run(apierror.ExitNotFound, append(command, "id:"+shop.ID)...)
+				wantNote(t, notes, `("shop") is lost`)
+			}
+			_, notes := cli.run(apierror.ExitConflict, "tenant", "show", "shop")
 			wantNote(t, notes, "id:"+shop.ID)
 			listed, _ := cli.run(0, "key", "ls", "--tenant", "id:"+shop.ID)
 			wantNote(t, string(listed), key.KeyID)
