@@ -3,6 +3,7 @@ package cells
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
@@ -32,6 +33,13 @@ type presence struct {
 	// Served is the one whose data the cell owns. Unsettled says that one arrives, or that the home lacks its last change.
 	Served    tenancy.ID
 	Unsettled bool
+	// Retained says that HiveHub has deleted the user of Served, so that the cell only keeps its data for a while.
+	Retained bool `msgpack:",omitempty"`
+}
+
+func (c *Config) onlyRetains(id tenancy.ID) bool {
+	h, owned := c.Machine.Holding(id)
+	return owned && h.Account.Status == tenancy.StatusDeleted
 }
 
 func (m *member) servePresence(ctx context.Context, _ tenancy.CellID, q presenceQuestion) (presence, error) {
@@ -47,6 +55,7 @@ func (m *member) servePresence(ctx context.Context, _ tenancy.CellID, q presence
 	for _, id := range append(ids, q.Tenant) {
 		if _, owned := m.Machine.Holding(id); owned && !registry.Incomplete(id) {
 			answer.Served = id
+			answer.Retained = m.onlyRetains(id)
 		}
 		residence, _ := registry.Residence(id)
 		if residence.Phase == tenancy.PhaseArriving || residence.Phase == tenancy.PhaseSealed || !registry.Cells().IsPublished(id) {
@@ -56,9 +65,9 @@ func (m *member) servePresence(ctx context.Context, _ tenancy.CellID, q presence
 	return answer, nil
 }
 
-// survey asks the cells about an identity, and returns the tenant if one of them serves it. The cells that the directory names for
+// survey asks the cells about an identity, and returns the answer of one that has its data. The cells that the directory names for
 // the tenant must answer; others are asked if they report, since a restored home may have forgotten a move.
-func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Standing) (served tenancy.ID, _ error) {
+func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Standing) (presence, error) {
 	cells := i.home.statuses()
 	answers := make([]presence, len(cells))
 	errs := make([]error, len(cells))
@@ -84,13 +93,10 @@ func (i *Importer) survey(ctx context.Context, q presenceQuestion, last fsm.Stan
 		})
 	}
 	_ = calls.Wait() // errs has the errors
-	for _, answer := range answers {
-		served = cmp.Or(served, answer.Served)
+	if at := slices.IndexFunc(answers, func(p presence) bool { return !p.Served.IsZero() }); at >= 0 {
+		return answers[at], nil
 	}
-	if !served.IsZero() {
-		return served, nil
-	}
-	return served, cmp.Or(errs...)
+	return presence{}, cmp.Or(errs...)
 }
 
 func errMayHave(cell string, id tenancy.ID) *apierror.Error {

@@ -159,21 +159,24 @@ func (i *Importer) findOriginal(ctx context.Context, file *tenancy.Account, q *i
 		return s, false, err
 	}
 	served = s.State == fsm.StatePlaced
+	retained := i.onlyRetains(s.Tenant)
 	if asks := q.SameTenant || !q.Named && !(q.Fixed && q.Admission != nil); i.cells().Member() && asks {
 		holder, err := i.survey(ctx, presenceQuestion{tenancy.IdentityOf(file), s.Tenant}, s)
 		if err != nil && (q.SameTenant || !transient(err)) { // a copy is right wherever its original is
 			return s, false, err
 		}
-		served = !holder.IsZero() || served && err != nil
+		served = !holder.Served.IsZero() || served && err != nil
+		retained = holder.Retained
 		if s, err = i.lookUp(file, q); err != nil {
 			return s, false, err
 		}
-		if !holder.IsZero() {
-			s.Tenant = holder
-		}
+		s.Tenant = cmp.Or(holder.Served, s.Tenant)
 	}
 	if q.Fixed && !q.SameTenant { // what was begun as a copy stays one
 		served = true
+	} else if retained && (q.SameTenant || !q.Named && q.Into.IsZero()) {
+		return s, false, apierror.New(apierror.AlreadyExists, "HiveHub has deleted the user of the file's tenant %s, whose data is still retained: "+
+			"reactivate the user at the hub, or use --name NAME for a copy", s.Tenant)
 	}
 	return s, served, i.checkChosenName(file, &q.Source, s)
 }

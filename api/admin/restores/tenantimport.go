@@ -239,6 +239,8 @@ func (a *Admin) check(ctx context.Context, r *TenantImport, id tenancy.ID) (ok a
 		if err := a.endHubKeys(ctx, &ok); err != nil {
 			return ok, err
 		}
+	} else if err := a.findHubRevocations(ctx, r, &ok); err != nil {
+		return ok, err
 	}
 	ok.dropReplacements(r.Replaced)
 	if !r.NewKeys {
@@ -264,6 +266,30 @@ func (a *Admin) endHubKeys(ctx context.Context, ok *allowed) error {
 	ok.Ended = ended[:min(len(ended), command.MaxRoutes)]
 	ok.grant.Revoked = append(ok.grant.Revoked, revoked...)
 	return nil
+}
+
+// findHubRevocations asks HiveHub about the keys that a copy would replace. The feed brings no revocation for a tenant that no cell
+// has. While the hub is down, a served tenant's keys work as this service last heard of them, so its copy need not wait.
+func (a *Admin) findHubRevocations(ctx context.Context, r *TenantImport, ok *allowed) error {
+	file, err := r.fileAccount()
+	if err != nil || a.config.Control == nil || file.UserID == "" || len(r.Replaced) == 0 {
+		return err
+	}
+	_, revoked, err := a.config.Control.FeedKeys(ctx, file.UserID)
+	if err != nil && a.config.Machine.Registry().TenantOfUser(file.UserID).IsZero() {
+		return apierror.New(apierror.NotReady, "%s", err)
+	}
+	ok.grant.Revoked = append(ok.grant.Revoked, revoked...)
+	return nil
+}
+
+// hasOnlyKnownKeys reports whether the service has had the tenant with all the keys that the import makes work.
+func (ok *allowed) hasOnlyKnownKeys() bool {
+	isNew := func(key tenancy.KeyRecord) bool {
+		_, known := tenancy.Record{Facts: ok.grant.Keys}.Find(tenancy.FactKey, tenancy.RouteOfKey(key.ID))
+		return !known && (key.RevokedAtMs == 0 || key.GraceUntilMs != 0)
+	}
+	return ok.grant.Known && (!ok.grant.Issued.IsZero() || !slices.ContainsFunc(ok.Keys, isNew))
 }
 
 // dropReplacements leaves out the new keys whose originals were revoked after the file was made.
@@ -316,7 +342,7 @@ func (a *Admin) confirmUser(ctx context.Context, r *TenantImport, ok *allowed) (
 	user := ok.Account.UserID
 	ok.recordUser = func() error { return nil }
 	switch {
-	case user == "", a.config.Control == nil && (ok.grant.Known || r.NewKeys):
+	case user == "", a.config.Control == nil && (r.NewKeys || ok.hasOnlyKnownKeys()):
 		return nil
 	case a.config.Control == nil:
 		return apierror.New(apierror.BadRequest, "The tenant is that of HiveHub's user %s, and this cluster has no hub that could revoke its keys: add --new-keys", user)

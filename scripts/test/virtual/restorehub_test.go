@@ -201,3 +201,44 @@ func TestImport_WithNewKeysEndsAKeyThatOnlyTheHubKnows(t *testing.T) {
 		}
 	})
 }
+
+func TestImport_LetsNoNewKeyOfAKnownUserIntoAServiceWithoutAHub(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		abroad, s := newService(t, 1), newService(t, 1, func(o *apitest.Options) { o.Control = nil })
+		u, here, there := abroad.register("ann", "pro"), commandLine{s: s, via: s.cells[0]}, commandLine{s: abroad, via: abroad.cells[0]}
+		here.imports(0, there.save("tenant", "export", "id:"+u.tenant), "--same-tenant", "--new-keys")
+		own := here.save("tenant", "export", u.id)
+		here.run(0, "tenant", "delete", u.id, "--yes")
+		abroad.hub.Key(u.token, "")
+		time.Sleep(time.Minute)
+		wantNote(t, here.imports(apierror.ExitUsage, there.save("tenant", "export", "id:"+u.tenant), "--same-tenant"), "--new-keys")
+		here.imports(0, own, "--same-tenant")
+	})
+}
+
+func TestImport_ACopyReplacesNoKeyThatOnlyTheHubHasRevoked(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		ann, cli := s.registerIn(east, "ann"), commandLine{s: s, via: home}
+		gone, _ := s.hub.Key(ann.token, "")
+		time.Sleep(3 * time.Second)
+		export := cli.save("tenant", "export", "id:"+ann.tenant)
+		s.giveUp(east)
+		s.hub.Revoke(ann.token, gone)
+		home.must(t, cli.importKey(export, "--name", "look", "--cell", "home").Key, "RETURN 1") // which wants exactly one key
+	})
+}
+
+func TestImport_OfADeletedUserWithRetainedDataNamesWhatWorks(t *testing.T) {
+	for _, inHome := range []bool{true, false} {
+		withCells(t, func(t *testing.T, s *service, home, east *cell) {
+			ann, cli := s.registerIn(map[bool]*cell{true: home, false: east}[inHome], "ann"), commandLine{s: s, via: home}
+			export := cli.save("tenant", "export", "id:"+ann.tenant)
+			s.hub.Change(ann.id, `{"status":"deleted"}`)
+			time.Sleep(time.Minute)
+			for _, flags := range [][]string{nil, {"--same-tenant"}, {"--replace"}} {
+				wantNote(t, cli.imports(apierror.ExitConflict, append(flags, export)...), "reactivate the user")
+			}
+			cli.imports(0, export, "--name", "look")
+		})
+	}
+}
