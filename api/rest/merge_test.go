@@ -382,6 +382,9 @@ func testMergeKeepsTheLinksOfBadLines(_ *testing.T, w *world) {
 	wantIn(w, w.want(w.ingest("label=User&merge=Email", emptyRole), 400), "--empty keep")
 	w.want(w.ingest("label=User&merge=Email&empty=keep", emptyRole), 200)
 	w.wantRows("MATCH (u:User) RETURN u.Role", `[["admin"]]`)
+	w.want(w.ingest("label=User&merge=Email&empty=keep", "Email,Role\na,\"\"\nb,\"\"\n"), 200)
+	w.wantRows("MATCH (u:User) RETURN u.Role ORDER BY u.Email", `[["admin"],[""]]`)
+	wantIn(w, w.want(w.ingest("label=Day", "id,n\n2024-01-31,1\n31 Jan 2024,2\n"), 400), "line 3")
 	w.cypher(w.keyA, "MATCH (n) DETACH DELETE n")
 
 	const options, owners = "merge&link=tickets=owner:HAS:User&old_links=delete&on_error=skip", "MATCH (t:Ticket)-->(u) RETURN t.id, u.id ORDER BY t.id"

@@ -134,6 +134,9 @@ func (m *merger) merge(e entry, good func(entry) error) (bytes int, err error) {
 		}
 	}
 	s.Set("properties", value.MapOf(value.SortedMap(keys, values)))
+	for _, name := range e.Blank {
+		text += fmt.Sprintf(" SET x.%s = coalesce(x.%[1]s, '')", ast.QuoteName(name))
+	}
 	s.Names = append(s.Names, text+" RETURN x")
 	return bytes, good(entry{Record: s, file: e.file, merges: e.Record})
 }

@@ -84,6 +84,8 @@ type Record struct {
 	// replaces them if the record has the empty string. Without it, a stored value stops the import.
 	Empty        []string
 	DeletesEmpty bool
+	// Blank names the properties that get the empty string unless a value is stored.
+	Blank []string
 	// KeepsLinks says that a merged node keeps the links which were made from a property that changes. Without it, such a link stops the import.
 	KeepsLinks bool
 	// Links are those of a merged node's row, and the types of the import's tables of relationships. OnlyLinks says that no other link was made from one of its properties.
@@ -122,7 +124,7 @@ type OldLinks struct {
 
 // Reset empties the record for another line.
 func (r *Record) Reset(kind Kind, line int) {
-	*r = Record{Kind: kind, Line: line, Names: r.Names[:0], Keys: r.Keys[:0], Values: r.Values[:0], Empty: r.Empty[:0]}
+	*r = Record{Kind: kind, Line: line, Names: r.Names[:0], Keys: r.Keys[:0], Values: r.Values[:0], Empty: r.Empty[:0], Blank: r.Blank[:0]}
 }
 
 // Set adds a property, in the order of the keys. Null is left out.

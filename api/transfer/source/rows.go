@@ -213,7 +213,11 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		if t.plan.Merge && (isNull || isBlank) && !t.isAbsent(c) {
 			r.Empty = append(r.Empty, c.property)
 		}
-		if isNull || isBlank && t.given.one("empty") == "keep" {
+		if isNull {
+			continue
+		}
+		if isBlank && t.given.one("empty") == "keep" {
+			r.Blank = append(r.Blank, c.property)
 			continue
 		}
 		v, err := t.parse(c, cells[c.at].Text)
@@ -289,10 +293,16 @@ func (t *table) cell(c *column, cells []sheet.Cell) string {
 
 func (t *table) keyIn(c *column, cells []sheet.Cell) record.Key { return c.key(t.cell(c, cells)) }
 
-// key returns the key that a text names. Integers are compared by value, and so are other numbers if the import has their nodes with such keys.
+// key returns the key that a text names. Integers are compared by value, and so are other numbers and dates if the import has their nodes with such keys.
 func (c *column) key(text string) record.Key {
-	if c.namedKey == nil && c.typ.Kind == value.KindInt || c.namedKey != nil && isNumber(c.typ.Kind) && isNumber(c.namedKey.typ.Kind) {
+	switch named := c.namedKey; {
+	case named == nil && c.typ.Kind == value.KindInt, named != nil && isNumber(c.typ.Kind) && isNumber(named.typ.Kind):
 		text = c.plain(value.KindInt, text)
+	case named == nil || named.typ.Kind != value.KindDate:
+	case c.typ.Kind == value.KindDate:
+		text = c.plain(value.KindDate, text)
+	default:
+		text = named.plain(value.KindDate, text)
 	}
 	return record.Key{Space: c.space, Text: text, Column: c.at + 1}
 }
