@@ -267,7 +267,7 @@ func (t *table) settleMerge() error {
 		t.use("merge")
 		t.mergeProperty = c.property
 	case t.mergeKey() != "" && t.plain && t.given.one("id") == "":
-		return fmt.Errorf("the table stores no column %s to merge its nodes by: give each file its own key, as in --merge=%sCOLUMN", t.mergeKey(), t.optionScope())
+		return &OptionError{"merge", t.mergeKey(), fmt.Sprintf("the table stores no column %s to merge its nodes by: give each file its own key, as in --merge=%sCOLUMN", t.mergeKey(), t.optionScope())}
 	case t.key != nil && t.key.property != "":
 		t.mergeProperty = t.key.property
 		if t.mergesByNeptuneID() && t.mergeProperty != "id" {
