@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -122,7 +123,7 @@ func TestCells_Restore(t *testing.T) {
 	if got := o.count(leaves.Client, home.Nodes[0]); got != 4 {
 		t.Errorf("got %d nodes through the restored home, want 4", got)
 	}
-	if out := o.run(home.Nodes[0], "tenant", "create", "newest"); !strings.Contains(out, `001"`) || !strings.Contains(o.run(home.Nodes[0], "tenant", "show", "later"), `"t3"`) {
+	if out := o.run(home.Nodes[0], "tenant", "create", "newest"); !regexp.MustCompile(`"id": "t\d{13}"`).MatchString(out) || !strings.Contains(o.run(home.Nodes[0], "tenant", "show", "later"), `"t3"`) {
 		t.Errorf("after t3, which the backup lacks, came %s", out)
 	}
 
