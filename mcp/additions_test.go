@@ -240,3 +240,43 @@ func TestMemory_FindsANameThatATextHasVerbatim(t *testing.T) {
 		}
 	})
 }
+
+// The application removes as much as it adds, so the node keeps its size.
+func TestMemory_KeepsAnAdditionThatReplacesOneOfItsOwnMeanwhile(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	for i := range 60 {
+		name := fmt.Sprintf("Zed%dq", i)
+		w.works(w.keyA, "create_entities", fmt.Sprintf(`{"entities":[{"name":"%s","entityType":"customer","status":"lead","observations":[]},{"name":"a%d","entityType":"team","observations":[]}]}`, name, i))
+		w.works(w.keyA, "create_relations", fmt.Sprintf(`{"relations":[{"from":"%s","to":"a%d","relationType":"in","status":"lead"}]}`, name, i))
+		match := fmt.Sprintf([]string{"MATCH (x:Entity {name: '%s'}) ", "MATCH (:Entity {name: '%s'})-[x]->() "}[i%2], name)
+		var forgetting sync.WaitGroup
+		forgetting.Go(func() { w.call(w.keyA, "forget", fmt.Sprintf(`{"entities":["%s"]}`, name)) })
+		written := firstCell(w.cypher(w.keyA, match+"WHERE x.status IS NOT NULL SET x.crm = x.status REMOVE x.status RETURN count(*)"))
+		forgetting.Wait()
+		if left := firstCell(w.cypher(w.keyA, match+"RETURN count(x.crm)")); left != written {
+			t.Fatalf("%s: %v properties were written, and %v are left", match, written, left)
+		}
+	}
+}
+
+func TestMemory_AsksAboutEveryEntityWithoutAMark(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.cypher(w.keyA, "CREATE (:Entity {name: 'Oak', entityType: 'tree'}), (:Entity {name: 'Elm', entityType: 'tree', observations: ['tall']})")
+	w.works(w.keyA, "add_observations", `{"observations":[{"entityName":"Oak","contents":["old"]}]}`)
+	for tool, arguments := range map[string]string{"forget": `{"entities":["Oak"]}`, "delete_entities": `{"entityNames":["Elm"]}`} {
+		if got := w.call(w.keyA, tool, arguments); !got.failed || !strings.Contains(got.text, `"unmarked"`) {
+			t.Errorf("%s: %s", tool, got.text)
+		}
+	}
+}
+
+func TestMemory_ChangesARelationWithAnApplicationsNaN(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"ACME"}],"relations":[{"from":"Acme","relationType":"owes","to":"Bob"}]}`)
+	w.cypher(w.keyA, "MATCH (a)-[r:owes]->() SET r.score = 0.0 / 0.0, r.scores = [1.0, 0.0 / 0.0], a.score = 0.0 / 0.0")
+	w.works(w.keyA, "merge_entities", `{"into":"Acme","names":["ACME"]}`)
+	w.works(w.keyA, "forget", `{"entities":["Acme"]}`)
+}

@@ -121,7 +121,7 @@ var memoryTools = []tool{
 			{name: "to", kind: instant, description: "The last one.", narrows: true},
 			{name: "by", kind: oneOf("said_at", "valid_from"), description: "The time that must be in the span; by default said_at."},
 			{name: "everything", kind: boolean, description: "Erase the whole scope."},
-			{name: "preview", kind: boolean, description: "Only show what would go."},
+			{name: "preview", kind: boolean, narrows: true, description: "Only show what would go."},
 			{name: "offset", kind: integer(0, 1_000_000_000)},
 			fieldUnmarked, fieldLines, fieldScope, fieldDatabase,
 		}, []field{{name: "deleted", kind: anyObject, required: true, description: "Numbers of entities, observations and relations."}}, forget,

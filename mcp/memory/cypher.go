@@ -17,6 +17,10 @@ const outdated = "the memory has changed since this write was planned"
 // matchRelationship finds a relationship from one of its ends. By its id alone, the whole graph would be read.
 const matchRelationship = "MATCH (n) WHERE id(n) = row.near MATCH (n)-[f]-() WHERE id(f) = row.id "
 
+// sameProperties compares the properties of f with those in the row. A value with NaN is not equal to itself, and counts as unchanged.
+const sameProperties = "(size(keys(f)) = size(keys(row.properties)) AND all(key IN keys(f) WHERE " +
+	"coalesce(f[key] = row.properties[key] OR f[key] <> f[key] AND row.properties[key] <> row.properties[key], false)))"
+
 // check is a query that finds something if a plan is outdated. Like a step, it runs for each of its rows.
 type check string
 
@@ -35,12 +39,14 @@ const (
 	turnsChanged      check = "WITH row WHERE row.count <> COUNT { MATCH (f:MemoryFact) WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
 	tombstonesChanged check = "WITH row WHERE row.count <> COUNT { MATCH (f:" + labelTombstone + ") WHERE f." + propertyTurn + " > row.low AND f." + propertyTurn + " < row.high }"
 	messageTaken      check = "MATCH (:MemoryFact {" + propertyMessage + ": row})"
-	entityChanged     check = "MATCH (n) WHERE id(n) = row.id AND properties(n) <> row.properties"
-	nodeGrew          check = "MATCH (n) WHERE id(n) = row.id WITH row, n WHERE size(labels(n)) + size(keys(n)) + COUNT { (n)<--() } + " +
-		"reduce(sum = 0, own IN [(n)-[r]->() | 1 + size(keys(r))] | sum + own) <> row.size"
+	entityChanged     check = "MATCH (f) WHERE id(f) = row.id AND NOT " + sameProperties
+	nodeGrew          check = "UNWIND row.nodes AS was MATCH (n) WHERE id(n) = was[0] WITH row, was, n WHERE size(labels(n)) + size(keys(n)) + COUNT { (n)<--() } + " +
+		"reduce(sum = 0, own IN [(n)-[r]->() | 1 + size(keys(r))] | sum + own) <> was[1] " +
+		"OR any(name IN labels(n) WHERE NOT name IN row.labels) OR any(key IN keys(n) WHERE NOT key IN row.keys) OR EXISTS { (n)-[r]-() WHERE id(r) > was[2] } " +
+		"OR EXISTS { (n)-[r]->() WHERE any(key IN keys(r) WHERE NOT key IN row.linkKeys + [x IN [] + coalesce(r." + propertyFields + ", []) | toStringOrNull(x)]) }"
 	typeSet             check = "MATCH (n) WHERE id(n) = row AND n.entityType <> ''"
-	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND properties(f) = row.properties }"
-	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND properties(f) = row.properties }"
+	nodeChanged         check = "WITH row WHERE NOT EXISTS { MATCH (f) WHERE id(f) = row.id AND " + sameProperties + " }"
+	relationshipChanged check = "WITH row WHERE NOT EXISTS { " + matchRelationship + "AND " + sameProperties + " }"
 )
 
 // step is a part of an update that writes. Rows name a new entity by -1 - its place in made.
@@ -85,6 +91,7 @@ var (
 type update struct {
 	checks map[check][]value.Value
 	steps  map[step][]value.Value
+	shapes map[string]*shape      // for nodeGrew, by their names
 	hold   func(bytes int64) bool // see pacer.hold
 }
 
@@ -140,7 +147,7 @@ func (e *entity) reference() value.Value {
 }
 
 func (p *plan) update() update {
-	s := update{map[check][]value.Value{}, map[step][]value.Value{}, p.hold}
+	s := update{map[check][]value.Value{}, map[step][]value.Value{}, map[string]*shape{}, p.hold}
 	p.guardNames(s)
 	p.guardTurns(s)
 	for _, r := range p.touched {
@@ -170,6 +177,7 @@ func (p *plan) update() update {
 		s.do(setRelationship, p.locate(f).with(Properties{"set": Properties{propertyNames: f.properties[propertyNames]}.value()}).value())
 	})
 	p.writeTombstones(s)
+	s.checkShapes()
 	return s
 }
 
@@ -224,7 +232,7 @@ func (p *plan) writeEntity(s update, r *record) {
 func (p *plan) edit(s update, r *record) {
 	id := idValue(r.id)
 	if r.erased {
-		p.guardSize(s, r.id)
+		p.guardShape(s, r.id)
 		s.do(deleteEntity, id)
 		return
 	}

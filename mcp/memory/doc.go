@@ -7,7 +7,7 @@
 //	view       reads entities and facts from one version
 //	cost       estimates the memory that a view holds, and paces its work
 //	names      finds an entity by its exact name or alias, and similar ones
-//	spelling   says which names are alike; mentions finds them in texts
+//	spelling   says which names are alike; mentions finds them in texts, with a textSet
 //	turns      keeps messages in the order of their conversation; converse tells new ones from resent ones by id or position; replies pairs them with what they answer;
 //	           tombstones keeps erased ones from returning
 //	plan       the changes that a call wants, made on a view: remember, plain, forget, merge, unmerge;

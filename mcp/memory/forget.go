@@ -97,11 +97,16 @@ func (m Memory) Forget(ctx context.Context, s Selection) (report Forgotten, err 
 			return err
 		}
 		report = f.told
-		if len(f.unknown.names) > 0 && len(report.MayMention) > 0 {
+		if !f.unknown.names.isEmpty() && len(report.MayMention) > 0 {
 			report.Note = `What has a name that is no entity's is erased only by its id in "mention_ids"`
 		}
 		report.Deleted, report.Preview = f.finish(m), m.Preview
-		erased := slices.DeleteFunc(slices.Clone(p.erased), func(f *fact) bool { return f.joined })
+		erased := slices.DeleteFunc(slices.Clone(p.erased), func(c *fact) bool { return c.joined && !f.revision.retractsFrom(c) })
+		for _, c := range erased {
+			if c.joined {
+				report.Counts.count(c)
+			}
+		}
 		report.Facts = each(first(erased, m.Offset+s.Limit), (*fact).cited)
 		report.Omitted = len(erased) - len(report.Facts)
 		return nil
@@ -165,6 +170,11 @@ func (f *forgetting) choose() error {
 		if o.before != nil && o.updated() {
 			f.told.Changed = append(f.told.Changed, fmt.Sprintf("%s (from %q to %q) becomes %s (from %q to %q)",
 				o.before.cited(), timeText(o.before.From), timeText(o.before.To), o.line(), timeText(o.From), timeText(o.To)))
+		}
+	}
+	for _, c := range f.erased {
+		if c.joined {
+			f.told.Changed = append(f.told.Changed, c.cited()+" loses its id, and its remaining statements join another period of the same fact")
 		}
 	}
 	if f.Episode != "" && len(f.Facts)+len(f.Entities) == 0 && f.Said.open() && f.Began.open() {

@@ -48,7 +48,7 @@ func (f *forgetting) considerEntity(e *entity) {
 		if !mentioned && !partly && !f.unknown.in(text) {
 			continue
 		}
-		id := fmt.Sprintf("p%d-%x", e.id, crc32.ChecksumIEEE([]byte(name)))
+		id := fmt.Sprintf("p%d-%x", e.id, crc32.ChecksumIEEE([]byte(text))) // a value that is written after the list has another id
 		line := fmt.Sprintf("[%s] %s: %s", id, shorten(e.name, maxLine), cmp.Or(f.mentions.excerpt(text), shorten(name, maxLine)))
 		_, listed := f.chosen[id]
 		switch {
@@ -85,9 +85,10 @@ func (f *forgetting) considerMention(c *fact) bool {
 		certain, doubtful = f.sourcesWithNames(c, func(source string) bool { return f.mentions.in(source) || listed && f.unknown.in(source) })
 	}
 	line := c.cited()
+	losesOnlySource := !inText && slices.ContainsFunc(doubtful, func(source *string) bool { return f.mentions.in(*source) })
 	if inText && !f.mentions.in(strings.TrimPrefix(c.line(), c.subject.name)) {
 		line = shorten(line, maxLine/2) + " (has: " + f.mentions.excerpt(text) + ")"
-	} else if !inText && len(doubtful) > 0 {
+	} else if losesOnlySource {
 		line += fmt.Sprintf(" (the fact would stay, and lose only its source %q)", shorten(*doubtful[0], maxLine))
 	}
 	mentioned := inText || len(doubtful) > 0
@@ -100,7 +101,7 @@ func (f *forgetting) considerMention(c *fact) bool {
 		f.told.Undecided = append(f.told.Undecided, line)
 		f.bytes += itemBytes
 		return false
-	case chosen && (inText || !mentioned || listed && f.unknown.in(text)):
+	case chosen && !losesOnlySource && (inText || !mentioned || f.unknown.in(text)):
 		return true
 	case chosen:
 		certain = append(certain, doubtful...)

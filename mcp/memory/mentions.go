@@ -16,11 +16,11 @@ import (
 // caller knows. So it must rather find too much than too little.
 type mentions struct {
 	step  func() bool // counts a comparison, and reports whether to go on
-	names []string    // as they are, and as searchable returns them
+	names textSet     // as they are, and as searchable returns them
 	// joined are the names without their spaces.
-	joined []string
+	joined textSet
 	// roots are the beginnings of the names' words, which inflection mostly leaves alone.
-	roots []string
+	roots textSet
 }
 
 const (
@@ -31,14 +31,15 @@ const (
 )
 
 func (m *mentions) add(name string) {
-	m.names = append(m.names, name)
-	m.names = append(m.names, without(searchable(name), "")...)
+	for _, spelling := range append(without(searchable(name), ""), name) {
+		m.names.add(spelling)
+	}
 	// Without its symbols, C++ must not be found in every word with a c.
 	for _, plain := range without(union(searchable(name), searchable(separator.ReplaceAllString(name, " "))), "") {
-		m.joined = append(m.joined, strings.ReplaceAll(plain, " ", ""))
+		m.joined.add(strings.ReplaceAll(plain, " ", ""))
 		for word := range strings.FieldsSeq(plain) {
 			if letters := []rune(word); len(word) >= minNameRoot && !affixes[word] {
-				m.roots = append(m.roots, " "+string(first(letters, max(minNameRoot, len(letters)-maxEnding))))
+				m.roots.add(" " + string(first(letters, max(minNameRoot, len(letters)-maxEnding))))
 			}
 		}
 	}
@@ -56,24 +57,21 @@ func (m *mentions) in(text string) bool {
 // find is in, and also reports whether a word of the text at least begins like a word of one of the names. Folding the text takes
 // nearly all the time of a deletion, so both answers come from one call.
 func (m *mentions) find(text string) (whole, partly bool) {
-	if len(m.names) == 0 {
+	if m.names.isEmpty() {
 		return false, false
 	}
 	plain := searchable(text)
-	partly = m.anyIn(m.roots, each(plain, func(plain string) string { return " " + plain }))
+	partly = m.anyIn(&m.roots, each(plain, func(plain string) string { return " " + plain }))
 	if strings.ContainsFunc(text, func(r rune) bool { return r == '\\' || unicode.IsSymbol(r) }) {
 		plain = append(plain, searchable(separator.ReplaceAllString(text, " "))...)
 	}
-	return slices.ContainsFunc(plain, m.dividedIn) || m.anyIn(m.names, append(plain, text)), partly
+	return slices.ContainsFunc(plain, m.dividedIn) || m.anyIn(&m.names, append(plain, text)), partly
 }
 
 // dividedIn reports whether a folded text has a name with other spaces: IBM in "i b m". A short name must fill whole words or lie within one, unless its script has no spaces.
 func (m *mentions) dividedIn(plain string) bool {
 	squeezed := strings.ReplaceAll(plain, " ", "")
-	return slices.ContainsFunc(m.joined, func(name string) bool {
-		if !m.step() || !strings.Contains(squeezed, name) {
-			return false
-		}
+	return m.joined.anyIn(squeezed, m.step, func(name string) bool {
 		if initial, _ := utf8.DecodeRuneInString(name); unicode.Is(unicode.Lo, initial) {
 			return true
 		}
@@ -117,13 +115,8 @@ func (m *mentions) excerpt(text string) string {
 	return ""
 }
 
-func (m *mentions) anyIn(parts, texts []string) bool {
-	for _, text := range texts {
-		if slices.ContainsFunc(parts, func(part string) bool { return m.step() && strings.Contains(text, part) }) {
-			return true
-		}
-	}
-	return false
+func (m *mentions) anyIn(parts *textSet, texts []string) bool {
+	return slices.ContainsFunc(texts, func(text string) bool { return parts.anyIn(text, m.step, func(string) bool { return true }) })
 }
 
 // searchable returns a text as folded does, and if it has umlauts, also with those spelled out.

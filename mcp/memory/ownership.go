@@ -144,9 +144,7 @@ func (v additionFinder) additionsToEntity(e *entity) []string {
 		}
 		return v.isAbout(x, labelFact) || v.isAbout(x, labelEntry)
 	})
-	// The tools of every release give an entity a list of observations, but they also add one to an application's node.
-	isDoubtful := v.writer == ByApplication || v.property(e.id, "observations").IsNull() || !v.property(e.id, "embedding").IsNull()
-	if !v.isMarked(e) && !e.mentioned && isDoubtful && !v.isMemorys("the entity "+shorten(e.name, maxLine)) {
+	if !v.isMarked(e) && !e.mentioned && !v.isMemorys("the entity "+shorten(e.name, maxLine)) {
 		found = append(found, "the node")
 	}
 	return found
@@ -230,19 +228,10 @@ func (f *fact) overwrites(stored *fact) bool {
 	return drops || contradicts || stored.SaidAt.IsZero() && (f.Span != stored.Span || !f.SaidAt.IsZero())
 }
 
-// guardSize adds the check that nothing is added to a node which the plan deletes, or to its outgoing relationships.
-func (p *plan) guardSize(s update, id graph.NodeID) {
-	size := len(p.g.LabelStrings(id)) + p.g.NodeProperties(id).Len() + int(p.g.Degree(id, graph.Incoming, nil))
-	for x := range p.links(&entity{id: id}, graph.Outgoing) {
-		size += 1 + p.g.RelationshipProperties(x.Relationship()).Len()
-	}
-	s.check(nodeGrew, Properties{"id": idValue(id), "size": value.Int(int64(size))}.value())
-}
-
 // deleteFactNode deletes a node with labelFact or labelEntry. Of one with additions, it removes only what the memory has written.
 func (p *plan) deleteFactNode(s update, id graph.NodeID) {
 	if len(p.finder().additionsToFact(id)) == 0 {
-		p.guardSize(s, id)
+		p.guardShape(s, id)
 		s.do(deleteNode, idValue(id))
 		return
 	}

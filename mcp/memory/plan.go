@@ -21,6 +21,7 @@ type plan struct {
 	claimed    []string             // names to which no further entity may answer
 	unknown    []string             // names that no entity has
 	aliased    []string             // which must not become the name of an entity
+	meantKinds map[string][]string  // the types with which each alias was looked up
 	turnsAfter position             // after which its conversation must get no other turns
 	erases     bool                 // it is there to erase, which no limit prevents
 	tombstones tombstoneChanges
@@ -107,7 +108,7 @@ func (f *fact) identity() slot {
 
 func newPlan(v *view) *plan {
 	return &plan{
-		view: v, records: map[*entity]*record{}, newNames: map[string][]*entity{},
+		view: v, records: map[*entity]*record{}, newNames: map[string][]*entity{}, meantKinds: map[string][]string{},
 		noted: map[*fact]bool{}, gone: map[factKey]bool{}, known: map[factKey]*fact{},
 	}
 }
@@ -258,6 +259,7 @@ func (p *plan) lookUp(name, kind string) *entity {
 	typed := slices.DeleteFunc(slices.Clone(all), func(e *entity) bool { return kind == "" || typeKey(kind) != typeKey(e.kind) })
 	if len(all) > 0 && all[0].name != name { // a separation may make it the name of an entity
 		p.aliased = append(p.aliased, name)
+		p.meantKinds[name] = union(p.meantKinds[name], []string{kind})
 	}
 	switch {
 	case len(all) == 0:
@@ -274,7 +276,8 @@ func (p *plan) lookUp(name, kind string) *entity {
 	return cmp.Or(all...)
 }
 
-// claimAlias is alias for one that a caller gives. It fails the view if that is another entity's name.
+// claimAlias is alias for one that a caller gives. It fails the view if that is another entity's name, or if an earlier part of the
+// call has used the alias, and may have meant this entity.
 func (p *plan) claimAlias(e *entity, name string) bool {
 	if others := p.answering(name); !e.answersTo(name) && len(others) > 0 && others[0].name == name {
 		p.fail(apierror.New(apierror.BadRequest, "The alias %q of %q is the name of another entity. Leave it out. If the two are the same, call merge_entities "+
@@ -283,7 +286,11 @@ func (p *plan) claimAlias(e *entity, name string) bool {
 	if !e.answersTo(name) {
 		p.aliased = append(p.aliased, name)
 	}
-	return p.alias(e, name)
+	isNew := p.alias(e, name)
+	for _, kind := range p.meantKinds[name] {
+		p.lookUp(name, kind)
+	}
+	return isNew
 }
 
 // checkNull fails the view if a caller has passed null for a property that has a value, which may mean that it is unknown or gone.

@@ -78,6 +78,11 @@ func (r *revision) retract(f *fact, s *statement) {
 	r.removed[s] = true
 }
 
+// retractsFrom reports whether a stored fact loses a statement.
+func (r *revision) retractsFrom(f *fact) bool {
+	return slices.ContainsFunc(f.statements(), func(s *statement) bool { return r.removed[s] })
+}
+
 // outcome tells what a revision did to one fact.
 type outcome struct {
 	*fact

@@ -194,7 +194,7 @@ func (p *plan) writeTombstones(s update) {
 		s.check(turnsChanged, row)
 	}
 	for _, id := range t.deleted {
-		p.guardSize(s, id)
+		p.guardShape(s, id)
 		s.do(deleteNode, idValue(id))
 	}
 	for _, id := range slices.Sorted(maps.Keys(t.moved)) {
