@@ -82,7 +82,7 @@ func (b *moveBatch) checkArrivingAccount(account *tenancy.Account) error {
 	if !b.tenants.claimName(account.ID, account.Name) {
 		return ErrTenantExists
 	}
-	if holder, taken := b.state.users.Get(account.UserID); taken && holder != account.ID.Number() {
+	if holder, taken := b.tenantOfUser(account.UserID); taken && holder != account.ID.Number() {
 		return ErrUserTaken
 	}
 	return nil

@@ -184,6 +184,7 @@ func (b *cellBatch) storeMembership() {
 // It also deletes what it has of lost tenants, which would pass for whole once it has forgotten their loss.
 func (b *cellBatch) leaveService() {
 	b.imports.unsealAll()
+	var copies []tenancy.ID
 	for _, t := range b.state.tenants.Values() {
 		if t.residence == nil {
 			continue
@@ -192,7 +193,14 @@ func (b *cellBatch) leaveService() {
 		if foreign || b.atLevel(command.LevelIncompleteImports) && b.state.cells.incomplete(t) {
 			t = b.moves.purge(t)
 		}
+		if t.phase() == tenancy.PhaseDiverged && !t.dropped() {
+			copies = append(copies, t.account.ID)
+		}
 		b.moves.setResidence(t, nil)
+	}
+	for _, id := range copies {
+		t, _ := b.state.tenants.Get(id.Number())
+		b.moves.tenants.reinstateUser(t)
 	}
 	for _, cell := range b.state.cells.All() {
 		if cell.State == tenancy.CellRemoved && b.state.cells.Self == tenancy.HomeCell && b.atLevel(command.LevelKeyOrigins) {
@@ -300,7 +308,7 @@ func (b *cellBatch) hostsUser(id string) bool {
 	if _, known := b.state.hub.users.Get(id); known || !b.state.cells.Member() {
 		return true
 	}
-	if number, ok := b.state.users.Get(id); ok {
+	if number, ok := b.tenantOfUser(id); ok {
 		t, _ := b.state.tenants.Get(number)
 		return t.phase().Owns()
 	}

@@ -107,7 +107,7 @@ func (b *hubBatch) setUser(u *hubUser) {
 // that an operator created with this user id is adopted. statusChanged says that HiveHub reported a new status.
 func (b *hubBatch) syncTenant(u *hubUser, statusChanged bool, out *HubOutcome) error {
 	if u.tenant.IsZero() {
-		if number, ok := b.state.users.Get(u.row.UserID); ok {
+		if number, ok := b.tenantOfUser(u.row.UserID); ok {
 			u.tenant = tenancy.IDFromNumber(number)
 		}
 	}
@@ -280,7 +280,7 @@ func (b *hubBatch) dropOverdue(id tenancy.ID, retentionMs int64, out *HubOutcome
 
 // detachUser records that a user's tenant was dropped.
 func (b *hubBatch) detachUser(account *tenancy.Account) {
-	b.state.users.Delete(account.UserID)
+	b.state.unindexUser(account)
 	user, ok := b.state.hub.users.Get(account.UserID)
 	if !ok || user.tenant != account.ID {
 		return

@@ -126,7 +126,7 @@ func (b *hubBatch) applyPolledUser(row hivehub.UserRow, out *HubOutcome) hivehub
 
 // keepOverrides makes those limits of a tenant the operator's that it has had before its user was first read, and that the hub does not send.
 func (b *hubBatch) keepOverrides(row hivehub.UserRow) {
-	number, _ := b.state.users.Get(row.UserID)
+	number, _ := b.tenantOfUser(row.UserID)
 	t, ok := b.state.tenants.Get(number)
 	if !ok || row.Status != tenancy.StatusActive {
 		return
@@ -139,7 +139,7 @@ func (b *hubBatch) keepOverrides(row hivehub.UserRow) {
 }
 
 func (b *hubBatch) hasSuspendedTenant(userID string) bool {
-	number, _ := b.state.users.Get(userID)
+	number, _ := b.tenantOfUser(userID)
 	t, ok := b.state.tenants.Get(number)
 	return ok && t.account.Status == tenancy.StatusSuspended
 }

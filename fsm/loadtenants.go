@@ -34,18 +34,10 @@ func (st *state) loadTenants(s *store.Store, applied uint64) error {
 			st.putTenant(t)
 			if t.account.Status != tenancy.StatusDeleted || !t.dropped() { // a deleted user's tenant keeps its name with its data
 				st.names.Set(t.account.Name, t.account.ID.Number())
-				st.indexUser(t.account)
 			}
 		}
 	}
 	return nil
-}
-
-// indexUser records which hub user a tenant belongs to.
-func (st *state) indexUser(account *tenancy.Account) {
-	if account.UserID != "" {
-		st.users.Set(account.UserID, account.ID.Number())
-	}
 }
 
 func newTenant(account *tenancy.Account) *tenant {

@@ -144,7 +144,7 @@ func (b *moveBatch) mayLeave(t *tenant) bool {
 // and goes on if the tenant returns.
 func (b *moveBatch) purge(t *tenant) *tenant {
 	b.hub.forgetUser(t.account)
-	b.state.users.Delete(t.account.UserID)
+	b.state.unindexUser(t.account)
 	return b.tenants.dropData(t)
 }
 

@@ -109,6 +109,7 @@ func (b *moveBatch) isolateDiverged(t *tenant) *tenant {
 		b.parts.abort(d)
 	}
 	b.hub.forgetUser(t.account)
+	b.state.unindexUser(t.account)
 	b.keys.deleteAll(t.account.ID)
 	if t.account.Status == tenancy.StatusDeleted && !t.dropped() { // a deleted user's data could not be exported
 		account := *t.account

@@ -85,9 +85,6 @@ func (r *Registry) DeletedHere(id tenancy.ID) bool {
 // TenantOfUser returns the tenant that has a HiveHub user's id and data in this cluster, unless it has diverged; zero if there is none.
 func (r *Registry) TenantOfUser(userID string) tenancy.ID {
 	number, _ := r.users.Get(userID)
-	if _, diverged := r.cells.diverged.Get(number); diverged {
-		return tenancy.ID{}
-	}
 	return tenancy.IDFromNumber(number)
 }
 

@@ -149,6 +149,7 @@ func (st *state) load(s *store.Store) error {
 	if err := parts.Wait(); err != nil {
 		return err
 	}
+	st.indexUsers()
 	st.loadOutbox()
 	return nil
 }

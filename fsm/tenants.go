@@ -103,7 +103,7 @@ func (b *tenantBatch) adopt(c *command.AdoptTenant) Result {
 
 // userTaken reports whether a hub user id already belongs to a tenant, or to a user that the hub has reported.
 func (b *tenantBatch) userTaken(userID string) bool {
-	_, taken := b.state.users.Get(userID)
+	_, taken := b.tenantOfUser(userID)
 	_, known := b.state.hub.users.Get(userID)
 	return taken || known
 }
