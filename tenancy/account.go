@@ -3,6 +3,7 @@ package tenancy
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // AccountStatus is the status of a tenant.
@@ -99,6 +100,16 @@ func CheckAccountName(name string) error {
 		return fmt.Errorf("%q is not a valid tenant name: expected 1 to %d bytes of printable text", clip(name), MaxAccountName)
 	}
 	return nil
+}
+
+// CheckNewAccountName is CheckAccountName for a name that a tenant is to get. Commands would take id:t1 for another tenant.
+func CheckNewAccountName(name string) error {
+	if id, explicit := strings.CutPrefix(name, "id:"); explicit {
+		if _, err := ParseID(id); err == nil {
+			return fmt.Errorf("%q is not a valid tenant name: commands read it as the id %s", name, id)
+		}
+	}
+	return CheckAccountName(name)
 }
 
 // Check returns an error if the account is inconsistent or a limit is absent.

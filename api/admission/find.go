@@ -32,7 +32,11 @@ func ExplainLost(machine *fsm.StateMachine, id tenancy.ID, code apierror.Code) (
 		return "", err
 	}
 	last, _ := record.Name()
-	return last.Name, apierror.New(code, `Tenant %s (%q) is lost. Bring it back with "nexus tenant import FILE --tenant id:%[1]s --same-tenant", or give it up with "nexus tenant delete id:%[1]s --yes"`, id, last.Name)
+	flags := "--same-tenant"
+	if record.Identity == "" { // it was lost before the upgrade
+		flags += " --into id:" + id.String()
+	}
+	return last.Name, apierror.New(code, `Tenant %s (%q) is lost. Bring it back with "nexus tenant import FILE --tenant id:%[1]s %[3]s", or give it up with "nexus tenant delete id:%[1]s --yes"`, id, last.Name, flags)
 }
 
 // FindDatabase finds a tenant's database by the name that a client gave, "" for the default one. The error is a refusal.

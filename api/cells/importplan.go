@@ -88,7 +88,8 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 	a := &c.Admission
 	switch {
 	case q.SameTenant && served:
-		return plan, apierror.New(apierror.AlreadyExists, "The file's tenant exists here as %s: --replace gives it the file's data, and --name makes a copy", original.Tenant)
+		return plan, apierror.New(apierror.AlreadyExists, "The file's tenant exists here as %s: --replace gives it the file's data, and --name makes a copy. "+
+			"To take the file's keys and revocations too, delete the tenant first", original.Tenant)
 	case q.SameTenant:
 		plan.Tenant = original.Tenant
 		plan.Known = original.State != fsm.StateUnknown

@@ -123,10 +123,13 @@ func (o *Operations) Leave(ctx context.Context, p tenancy.Principal, force bool)
 // findHolding finds a tenant whose data this cell owns, even if its user was deleted.
 func (o *Operations) findHolding(text string) (tenancy.ID, error) {
 	id, err := tenancy.ParseID(text)
-	if _, owned := o.admin.Machine.Holding(id); err != nil || !owned {
-		return id, apierror.New(apierror.NotFound, "There is no tenant %q", text)
+	if _, owned := o.admin.Machine.Holding(id); err == nil && owned {
+		return id, nil
 	}
-	return id, nil
+	if _, lost := admission.ExplainLost(o.admin.Machine, id, apierror.NotFound); lost != nil {
+		return id, lost
+	}
+	return id, apierror.New(apierror.NotFound, "There is no tenant %q", text)
 }
 
 // Move begins to move one of this cell's tenants to a cell with a name or label.

@@ -32,14 +32,19 @@ func (a *Admin) findTarget(id tenancy.ID, r *TenantImport) (*tenancy.Account, er
 	switch {
 	case err != nil:
 		return nil, err
-	case tenancy.IdentityOf(target) == tenancy.IdentityOf(file):
+	case tenancy.IdentityOf(target) == tenancy.IdentityOf(file) && !a.mayBeNamesakes(target, file, r):
 		return target, nil
-	case target.UserID != "" && file.UserID != "":
+	case target.UserID != file.UserID && target.UserID != "" && file.UserID != "":
 		return nil, apierror.New(apierror.AlreadyExists, "The file is that of HiveHub's user %s, and tenant %s belongs to user %s", file.UserID, id, target.UserID)
 	case !r.FromOtherTenant:
-		return nil, apierror.New(apierror.BadRequest, "The file is that of another tenant (%q) than %s (%q). If the keys of %[2]s may read its data, add --from-other-tenant", file.Name, id, target.Name)
+		return nil, apierror.New(apierror.BadRequest, "The file is that of another tenant (%q) than %s (%q). If the keys of %[2]s may read its data, say --into id:%[2]s --from-other-tenant", file.Name, id, target.Name)
 	}
 	return target, nil
+}
+
+// mayBeNamesakes reports whether two tenants of one user id may be two customers. Without a hub, each service chooses its own user ids.
+func (a *Admin) mayBeNamesakes(target, file *tenancy.Account, r *TenantImport) bool {
+	return file.UserID != "" && a.config.Control == nil && file.CreatedAtMs != target.CreatedAtMs && !a.config.Importer.IsOwn(&r.Source)
 }
 
 // RefuseUnadmitted refuses the plain swap of prepared data once tenants have identities: nothing has said whose data that is.

@@ -171,7 +171,7 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 		account.Limits = plan.Limits
 	}
 	account.Name = cmp.Or(r.Name, account.Name)
-	if err := tenancy.CheckAccountName(account.Name); err != nil {
+	if err := tenancy.CheckNewAccountName(account.Name); err != nil {
 		return nil, apierror.New(apierror.BadRequest, "%s: --name chooses another", err)
 	}
 	for _, encoded := range r.Keys {

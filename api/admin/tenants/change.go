@@ -78,7 +78,7 @@ func (a *Admin) updateTenant(ctx context.Context, _ tenancy.Principal, change Ch
 		return tenancy.Account{}, 0, apierror.New(apierror.BadRequest, "status must be active or suspended, not %q", string(*change.Status))
 	}
 	if change.Name != nil {
-		if err := tenancy.CheckAccountName(*change.Name); err != nil {
+		if err := tenancy.CheckNewAccountName(*change.Name); err != nil {
 			return tenancy.Account{}, 0, apierror.New(apierror.BadRequest, "%s", err)
 		}
 	}

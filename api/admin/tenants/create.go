@@ -63,7 +63,7 @@ func (a *Admin) checkTenantSpec(spec Spec) error {
 	if err := a.checkNewTenant(spec.UserID); err != nil {
 		return err
 	}
-	if err := tenancy.CheckAccountName(spec.Name); err != nil {
+	if err := tenancy.CheckNewAccountName(spec.Name); err != nil {
 		return apierror.New(apierror.BadRequest, "%s", err)
 	}
 	return nil

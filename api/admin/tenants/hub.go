@@ -31,7 +31,7 @@ func checkHubTenantSpec(spec Spec) error {
 	if spec.Plan != "" || spec.Limits != (tenancy.Limits{}) {
 		return apierror.New(apierror.Conflict, `HiveHub decides the plan and limits of its users: leave them out. Afterwards "nexus tenant set" can change what it does not send`)
 	}
-	if err := cmp.Or(tenancy.CheckAccountName(spec.Name), hivehub.CheckPublishedUserID(spec.UserID)); err != nil {
+	if err := cmp.Or(tenancy.CheckNewAccountName(spec.Name), hivehub.CheckPublishedUserID(spec.UserID)); err != nil {
 		return apierror.New(apierror.BadRequest, "%s", err)
 	}
 	return nil

@@ -242,3 +242,19 @@ func TestImport_OfADeletedUserWithRetainedDataNamesWhatWorks(t *testing.T) {
 		})
 	}
 }
+
+func TestImport_AsksWhetherTwoServicesWithoutAHubMeanOneUser(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		withoutHub := func(o *apitest.Options) { o.Control = nil }
+		abroad, s := newService(t, 1, withoutHub), newService(t, 1, withoutHub)
+		here, there := commandLine{s: s, via: s.cells[0]}, commandLine{s: abroad, via: abroad.cells[0]}
+		there.run(0, "tenant", "create", "ann", "--user-id", "42")
+		time.Sleep(time.Second)
+		here.run(0, "tenant", "create", "bob", "--user-id", "42")
+		here.run(apierror.ExitUsage, "tenant", "create", "id:t1")
+		foreign := there.save("tenant", "export", "ann")
+		wantNote(t, here.imports(apierror.ExitUsage, foreign, "--replace"), "--into id:t1 --from-other-tenant")
+		here.imports(0, here.save("tenant", "export", "bob"), "--replace")
+		here.imports(0, foreign, "--replace", "--into", "id:t1", "--from-other-tenant")
+	})
+}
