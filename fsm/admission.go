@@ -180,7 +180,7 @@ func (b *importBatch) admit(c *command.AdmitTenant) Result {
 	}
 	if repeated {
 		record := b.readRecord(a.Account.ID)
-		ended := b.endedKeys(a, record.Keys)
+		ended := b.endedKeys(a, slices.Concat(record.Keys, b.keysOfOtherIDs(a)))
 		a.Facts = record.Facts
 		a.Ended = ended[:min(len(ended), command.MaxRoutes)]
 		return Result{Value: a}
@@ -247,11 +247,11 @@ func (b *importBatch) record(a *command.Admission) {
 	before := b.directory.placement(id)
 	b.directory.keepEarlierRecord(&before)
 	record := b.readRecord(id).Merged(tenancy.Record{Identity: tenancy.IdentityOf(&a.Account), Complete: true, Facts: a.Facts, Keys: keys})
-	ended := b.endedKeys(a, slices.Concat(record.Keys, before.aliases))
+	ended := b.endedKeys(a, slices.Concat(record.Keys, before.aliases, b.keysOfOtherIDs(a)))
 	for _, key := range ended {
 		b.directory.addRevocation(command.Revocation{Key: key, Final: true})
 	}
-	record = record.Merged(tenancy.Record{Keys: b.endedKeys(a, nil)}) // so that the tenant's later files carry them too
+	record = record.Merged(tenancy.Record{Keys: b.endedKeys(a, b.keysOfOtherIDs(a))}) // so that the tenant's later files carry them too
 	a.Ended = ended[:min(len(ended), command.MaxRoutes)]
 	record.Add(inherited...)
 	last := record.Admission()
@@ -278,6 +278,18 @@ func (b *importBatch) record(a *command.Admission) {
 	}
 }
 
+// keysOfOtherIDs returns the keys that an admission's identity has had under other ids. A file of any of those ids could bring them in.
+func (b *importBatch) keysOfOtherIDs(a *command.Admission) []tenancy.Route {
+	return readRoster(b.batchContext, func(r *roster) (keys []tenancy.Route) {
+		for _, other := range r.storedIDs(tenancy.IdentityOf(&a.Account)) {
+			if a.EndsKeys && other != a.Account.ID {
+				keys = append(keys, r.record(other).Keys...)
+			}
+		}
+		return keys
+	})
+}
+
 // endedKeys returns the keys without a record that an admission ends. It leaves out those that release 0.23.0 has given to another tenant.
 func (b *importBatch) endedKeys(a *command.Admission, had []tenancy.Route) []tenancy.Route {
 	if !a.EndsKeys {
@@ -294,7 +306,7 @@ func (b *importBatch) endedKeys(a *command.Admission, had []tenancy.Route) []ten
 	})
 	ended := slices.DeleteFunc(slices.Concat(a.Ended, had), func(key tenancy.Route) bool {
 		holder := r.routeHolder(key)
-		return kept[key] || !holder.IsZero() && holder != a.Account.ID
+		return kept[key] || !holder.IsZero() && holder != a.Account.ID && r.standing(holder).Identity != tenancy.IdentityOf(&a.Account)
 	})
 	b.must(r.err)
 	return ended

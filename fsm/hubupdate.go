@@ -52,6 +52,9 @@ func (b *hubBatch) updateKey(update hivehub.KeyUpdate, out *HubOutcome) {
 		out.Refused++
 		return
 	}
+	if b.atLevel(command.LevelIdentities) { // the home's record keeps the change for a restore of this cell
+		b.cells.markUnpublished(next.Tenant)
+	}
 	out.Keys = append(out.Keys, next.ID)
 }
 

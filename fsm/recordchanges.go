@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/hivellm/nexus/fsm/command"
 	"github.com/hivellm/nexus/tenancy"
@@ -126,11 +127,11 @@ func (r *roster) settlementOf(id tenancy.ID) (s settlement, differs bool) {
 	return s, s.suspendsUser || s.name != account.Name || s.status != account.Status
 }
 
-// Unsettled reports whether the name or the status of a tenant that this cell serves differs from its record.
+// Unsettled reports whether the name, the status or the keys of a tenant that this cell serves differ from its record.
 func (d Directory) Unsettled(id tenancy.ID) (bool, error) {
 	return consult(d, func(r *roster) bool {
 		_, differs := r.settlementOf(id)
-		return differs
+		return differs || len(r.missingKeys(id)) > 0
 	})
 }
 
@@ -155,18 +156,37 @@ func (b *tenantBatch) settle(id tenancy.ID) {
 	}
 }
 
-// regainKeys gives a restored tenant the keys that it has got since the backup, and their rotations.
-func (b *keyBatch) regainKeys(id tenancy.ID) {
-	if t, known := b.state.tenants.Get(id.Number()); !known || !t.phase().Serves() || !b.state.registry().hasData(id) {
-		return
+// missingKeys returns the keys of a served tenant's record that the cell lacks, or lacks the rotation of. The cell may have been restored,
+// or a restored home may have changed its outdated copy. A restored cell also gets what HiveHub has last said of a key that it has generated.
+func (r *roster) missingKeys(id tenancy.ID) []tenancy.KeyRecord {
+	if t, known := r.tenants.Get(id.Number()); !known || !t.phase().Serves() || !r.hasData(id) {
+		return nil
 	}
-	for _, key := range b.readRecord(id).UnrevokedKeys() {
-		own, known := b.state.keys.Get(key.ID)
-		_, final, err := readAnyRevocation(b.records.System().System, tenancy.RouteOfKey(key.ID))
-		b.must(err)
-		if !final && !b.expired(key.ExpiresAtMs) && (!known || own.Tenant == id && own.RevokedAtMs == 0 && key.RevokedAtMs != 0) {
-			b.must(b.set(&key))
+	own := map[tenancy.Route]*tenancy.KeyRecord{}
+	for _, keyID := range valuesOf(r.tenantKeys, id.Number()) {
+		own[tenancy.RouteOfKey(keyID)], _ = r.keys.Get(keyID)
+	}
+	record := r.storedRecord(id)
+	record.Facts = slices.DeleteFunc(record.Facts, func(fact tenancy.Fact) bool {
+		key := own[fact.ID]
+		if fact.Key == "" || key == nil {
+			return fact.Key == ""
 		}
+		isNewer := fact.Ended || r.cells.Unconfirmed && fact.Name != "" && fact.Epoch > key.AuthVersion
+		return key.RevokedAtMs != 0 || !isNewer
+	})
+	return slices.DeleteFunc(record.UnrevokedKeys(), func(key tenancy.KeyRecord) bool {
+		revoked, final, err := readAnyRevocation(r.sys, tenancy.RouteOfKey(key.ID))
+		r.note(err)
+		holder, known := r.keys.Get(key.ID)
+		return final || revoked && key.RevokedAtMs == 0 || known && holder.Tenant != id || key.ExpiresAtMs != 0 && key.ExpiresAtMs <= r.nowMs
+	})
+}
+
+// regainKeys gives a tenant the keys of its record. Otherwise a key would be dead and unlisted, until a restore or an import revived it.
+func (b *keyBatch) regainKeys(id tenancy.ID) {
+	for _, key := range readRoster(b.batchContext, func(r *roster) []tenancy.KeyRecord { return r.missingKeys(id) }) {
+		b.must(b.set(&key))
 	}
 }
 

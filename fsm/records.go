@@ -172,12 +172,16 @@ func (r *roster) suspendedBefore(user string, next tenancy.ID) tenancy.ID {
 	return earlier[len(earlier)-1]
 }
 
-// Lacks reports whether merging a record would change the stored one.
-func (d Directory) Lacks(news tenancy.Record) (bool, error) {
-	return consult(d, func(r *roster) bool {
+// Lacks reports whether merging a record would change the stored one. It returns the record without the keys that are stored already,
+// which has the same effect, and keeps a log entry small however many keys the tenant has.
+func (d Directory) Lacks(news tenancy.Record) (rest tenancy.Record, lacks bool, err error) {
+	rest, err = consult(d, func(r *roster) tenancy.Record {
 		stored := r.storedRecord(news.Tenant)
-		return !stored.Merged(news).Equal(stored)
+		rest := news.WithoutKeysOf(stored)
+		lacks = !stored.Merged(rest).Equal(stored)
+		return rest
 	})
+	return rest, lacks, err
 }
 
 // formerHolder returns the last tenant that has got a key, or zero.
@@ -322,8 +326,6 @@ func (b *tenantBatch) mergeRecords(c *command.MergeRecords) Result {
 		b.putRecord(news)
 		if c.Settle {
 			b.settle(news.Tenant)
-		}
-		if c.Settle && b.state.cells.Unconfirmed {
 			b.keys.regainKeys(news.Tenant)
 		}
 	}

@@ -106,6 +106,19 @@ func (r Record) Merged(news Record) Record {
 	return r
 }
 
+// WithoutKeysOf returns the record without the keys, and the facts about keys, that another record has too. It changes neither.
+func (r Record) WithoutKeysOf(known Record) Record {
+	r.Facts = slices.DeleteFunc(slices.Clone(r.Facts), func(fact Fact) bool {
+		same, _ := known.Find(FactKey, fact.ID)
+		return same == fact
+	})
+	r.Keys = slices.DeleteFunc(slices.Clone(r.Keys), func(key Route) bool {
+		_, found := slices.BinarySearchFunc(known.Keys, key, CompareRoutes)
+		return found
+	})
+	return r
+}
+
 // Equal reports whether two records say the same.
 func (r Record) Equal(other Record) bool {
 	return r.Identity == other.Identity && r.Complete == other.Complete && slices.Equal(r.Facts, other.Facts) && slices.Equal(r.Keys, other.Keys)

@@ -73,10 +73,10 @@ func (h *home) serveMerge(ctx context.Context, from tenancy.CellID, request pack
 func (c *Config) storeRecords(ctx context.Context, records []tenancy.Record, current bool) error {
 	news := &command.MergeRecords{Current: current}
 	for _, record := range records {
-		if lacks, err := c.Machine.Directory().Lacks(record); err != nil {
+		if rest, lacks, err := c.Machine.Directory().Lacks(record); err != nil {
 			return err
 		} else if lacks {
-			news.Records = append(news.Records, record)
+			news.Records = append(news.Records, rest)
 		}
 	}
 	if len(news.Records) == 0 {
@@ -147,18 +147,16 @@ func (l *links) settleRecords(ctx context.Context, sent []tenancy.Record, answer
 	rest := news.Records
 	directory := l.Machine.Directory()
 	for _, record := range sent {
-		unstored := record
-		unstored.Keys = nil // the registry has them
 		if len(rest) > 0 && rest[0].Tenant == record.Tenant {
 			record = record.Merged(rest[0])
-			unstored, rest = record, rest[1:]
+			rest = rest[1:]
 		}
-		lacks, badRecord := directory.Lacks(unstored)
+		record, lacks, badRecord := directory.Lacks(record)
 		unsettled, badAccount := directory.Unsettled(record.Tenant)
 		if err := cmp.Or(badRecord, badAccount); err != nil {
 			return err
 		}
-		if lacks || unsettled || l.cells().Unconfirmed { // a restored cell may lack keys that it has in the record
+		if lacks || unsettled {
 			c.Records = append(c.Records, record)
 		}
 	}

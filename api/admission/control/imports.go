@@ -46,7 +46,8 @@ func (p *Plane) FeedKeys(ctx context.Context, userID string) (all, revoked []str
 }
 
 // confirmFromFeed is for the extended contract, in which the hub has a feed of its keys. It leaves out the hub's keys,
-// since the feed brings them as they are now. A revocation in the file stays.
+// since the feed brings them as they are now. A revocation, in the file or at the hub, stays:
+// the tenant's record would bring the key back before the feed does.
 func (p *Plane) confirmFromFeed(ctx context.Context, userID string, keys []tenancy.KeyRecord) (_ tenancy.AccountStatus, kept []tenancy.KeyRecord, _ func() error, _ error) {
 	client := p.config.Client
 	quota, err := client.UserQuota(ctx, userID)
@@ -58,10 +59,12 @@ func (p *Plane) confirmFromFeed(ctx context.Context, userID string, keys []tenan
 	for _, key := range keys {
 		if key.RevokedAtMs != 0 {
 			kept = append(kept, key)
-		} else if _, err := client.Key(ctx, key.ID); errors.Is(err, hivehub.ErrNotFound) {
+		} else if atHub, err := client.Key(ctx, key.ID); errors.Is(err, hivehub.ErrNotFound) {
 			kept = append(kept, key)
 		} else if err != nil {
 			return "", nil, nil, err
+		} else if atHub.RevokedAt != nil {
+			kept = append(kept, key.Revoked(time.Now().UnixMilli()))
 		}
 	}
 	return cmp.Or(quota.Status, tenancy.StatusActive), kept, func() error { return p.PullNow(ctx) }, nil

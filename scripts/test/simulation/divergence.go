@@ -24,10 +24,19 @@ func writeOutdatedCopies(s step, r restoration) (written []*backup) {
 		if request := statement(model.DefaultDatabase, update); s.call(home.hosts[0], then.Keys[0].Text, request.route, request.body).OK() {
 			then.Content = then.Content.With(model.DefaultDatabase, update.Apply)
 			file := s.path(s.unique("diverged") + ".nxb")
+			createOutdatedKey(s, home, t)
 			written = append(written, &backup{name: file, kind: "export", cell: home, source: []string{file}, accounts: map[*tenant]model.Account{t: then}})
 		}
 	}
 	return written
+}
+
+// createOutdatedKey gives an outdated copy a key, which must reach the tenant after the joins.
+func createOutdatedKey(s step, home *cell, t *tenant) {
+	if t.works() && fewKeys(t) && s.flag("outdated_key") {
+		name := s.unique("k")
+		t.Keys = t.Keys.With(issuedKey(s.world, name, s.at(home.hosts...).as(home.ownKey).must("key", "create", "--name", name, "--tenant", t.argument())))
+	}
 }
 
 // exportOutdatedCopies follows the joins.
