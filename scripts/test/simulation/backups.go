@@ -85,6 +85,10 @@ func createBackup(s step, c *cell, kind string) *backup {
 		if t.cell == c && t.movingTo == nil && !t.announced {
 			then := t.Account
 			then.Content = t.Content.WithEach(model.Pause(time.Now())) // as it is after any restore
+			then.Possible = nil
+			for _, possible := range t.Possible {
+				then.Possible = append(then.Possible, possible.WithEach(model.Pause(time.Now())))
+			}
 			b.accounts[t], b.moves[t] = then, t.moves
 		}
 	}
