@@ -280,3 +280,31 @@ func TestMemory_ChangesARelationWithAnApplicationsNaN(t *testing.T) {
 	w.works(w.keyA, "merge_entities", `{"into":"Acme","names":["ACME"]}`)
 	w.works(w.keyA, "forget", `{"entities":["Acme"]}`)
 }
+
+func TestMemory_ErasesWhatItHasWrittenToAnApplicationsEntity(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.cypher(w.keyA, "CREATE (:Entity {name: 'Pat', entityType: 'person', crm: 7, aliases: ['P-7']})")
+	w.works(w.keyA, "create_entities", `{"entities":[{"name":"Pat","entityType":"person","observations":[],"diagnosis":"flu"},{"name":"Patricia","entityType":"person","observations":[],"ward":4}]}`)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Pat","aliases":["Patty"],"embedding":[1,2]}]}`)
+	w.works(w.keyA, "merge_entities", `{"into":"Pat","names":["Patricia"],"unmarked":"application"}`)
+	w.works(w.keyA, "forget", `{"entities":["Pat"],"unmarked":"application"}`)
+	left := firstCell(w.cypher(w.keyA, "MATCH (e:Entity) RETURN [e.aliases, e.crm, [key IN keys(e) WHERE NOT key IN ['name', 'entityType', 'crm', 'aliases', 'observations']]]"))
+	if fmt.Sprint(left) != "[[P-7] 7 []]" {
+		t.Errorf("got %v", left)
+	}
+}
+
+func TestMemory_AsksBeforeItChangesASourceOfARelationWithoutAMark(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.cypher(w.keyA, "CREATE (:Entity {name: 'Keynote'})-[:HELD_AT {speaker: 'Jordan', said_at: datetime('2024-05-01')}]->(:Entity {name: 'GopherCon'})")
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Jordan"}]}`)
+	for tool, arguments := range map[string]string{
+		"forget": `{"entities":["Jordan"]}`, "remember": `{"relations":[{"from":"Keynote","relationType":"HELD_AT","to":"GopherCon"}],"said_at":"2023"}`,
+	} {
+		if got := w.call(w.keyA, tool, arguments); !got.failed || !strings.Contains(got.text, `"unmarked"`) {
+			t.Errorf("%s: %s", tool, got.text)
+		}
+	}
+}

@@ -254,6 +254,11 @@ func (p *plan) edit(s update, r *record) {
 	if len(r.newFields)+len(r.erasedFields) > 0 && p.isMarked(r.entity) {
 		edit(propertyFields, r.newFields, r.erasedFields)
 	}
+	if _, cleared := r.set[propertyAdded]; p.marks && !cleared {
+		if add, erase := p.finder().changesOfAdded(r); len(add)+len(erase) > 0 {
+			edit(propertyAdded, add, erase)
+		}
+	}
 	if len(r.newEpisodes)+len(r.erasedEpisodes) > 0 {
 		edit(propertyEpisodes, r.newEpisodes, r.erasedEpisodes)
 	}

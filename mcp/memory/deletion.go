@@ -104,15 +104,30 @@ func (d *deletion) removeEntity(e *entity) bool {
 		}
 		return end, name
 	})
-	if !d.isMarked(e) && d.writer == ByApplication {
-		return false
-	}
 	r := d.record(e)
 	r.erasedFields = d.finder().fieldsOf(e)
-	for _, name := range slices.Concat(r.erasedFields, []string{"aliases", "embedding", propertyEpisodes, propertyMerged}) {
+	for _, name := range slices.Concat(r.erasedFields, []string{"aliases", "embedding", propertyEpisodes, propertyMerged, propertyAdded}) {
 		r.set[name] = value.Null
 	}
+	if !d.isMarked(e) && d.writer == ByApplication {
+		d.keepOwnValues(r)
+	}
 	return false
+}
+
+// keepOwnValues leaves an application's entity the aliases and the embedding that the tools have not written.
+func (d *deletion) keepOwnValues(r *record) {
+	added := d.finder().addedTo(r.entity)
+	r.whole = true
+	if !slices.Contains(added, "embedding") {
+		delete(r.set, "embedding")
+	}
+	own := slices.DeleteFunc(slices.Clone(r.aliases), func(alias string) bool { return slices.Contains(added, addedAlias+alias) })
+	if len(own) == len(r.aliases) {
+		delete(r.set, "aliases")
+	} else if len(own) > 0 {
+		r.set["aliases"] = listOf(own)
+	}
 }
 
 // removeAllEntities is removeEntity for a whole scope, whose facts may not fit into a query's memory. It only counts the items and the

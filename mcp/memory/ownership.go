@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
@@ -21,6 +22,10 @@ import (
 
 // propertyFields marks an entity or a relation that the tools have created, and lists the properties that their callers have named.
 const propertyFields = "memory_fields"
+
+// propertyAdded lists what the tools have written to an entity without a mark: properties by their names, and aliases after addedAlias.
+// Whoever has created the entity, those are the memory's to erase.
+const propertyAdded, addedAlias = "memory_added", "aliases: "
 
 // Writer says who has written the entities without a mark, their properties, and the relationships between them. It is "" if that is unknown.
 type Writer string
@@ -105,8 +110,28 @@ func (v additionFinder) isMemorys(what string) bool {
 
 // wrote reports whether the memory has written a property that a stored entity has.
 func (v additionFinder) wrote(e *entity, property string) bool {
-	return slices.Contains(slices.Concat(ownProperties, textsOf(v.property(e.id, propertyFields))), property) ||
+	return slices.Contains(slices.Concat(ownProperties, textsOf(v.property(e.id, propertyFields)), v.addedTo(e)), property) ||
 		!v.isMarked(e) && v.isMemorys("the property "+shorten(property, maxLine)+" of "+shorten(e.name, maxLine))
+}
+
+func (v additionFinder) addedTo(e *entity) []string { return textsOf(v.property(e.id, propertyAdded)) }
+
+// changesOfAdded returns what a plan adds to the propertyAdded of a stored entity, and what it removes.
+func (v additionFinder) changesOfAdded(r *record) (add, erase []string) {
+	if !v.isMarked(r.entity) {
+		add = slices.Concat(r.newFields, each(r.newAliases, func(alias string) string { return addedAlias + alias }))
+		if !r.set["embedding"].IsNull() {
+			add = append(add, "embedding")
+		}
+	}
+	erase = slices.DeleteFunc(v.addedTo(r.entity), func(item string) bool {
+		if alias, isAlias := strings.CutPrefix(item, addedAlias); isAlias {
+			return slices.Contains(r.aliases, alias)
+		}
+		x, changes := r.set[item]
+		return !(changes && x.IsNull()) && !slices.Contains(r.erasedFields, item)
+	})
+	return add, erase
 }
 
 // fieldsOf returns the further properties of an entity that the memory has written.
@@ -222,10 +247,12 @@ func (p *plan) checkAdditions() error {
 	return nil
 }
 
-// overwrites reports whether a changed relation loses a stored value, or gets times although it has no said_at, which remember has always set.
+// overwrites reports whether a changed relation loses a stored value, source or time. One that only ends loses nothing, but it needs
+// the said_at that remember has always set.
 func (f *fact) overwrites(stored *fact) bool {
 	drops, contradicts := f.properties.compare(stored.properties)
-	return drops || contradicts || stored.SaidAt.IsZero() && (f.Span != stored.Span || !f.SaidAt.IsZero())
+	moves := func(was, is time.Time) bool { return !was.Equal(is) && (!was.IsZero() || stored.SaidAt.IsZero()) }
+	return drops || contradicts || f.Source != stored.Source || moves(stored.From, f.From) || moves(stored.To, f.To)
 }
 
 // deleteFactNode deletes a node with labelFact or labelEntry. Of one with additions, it removes only what the memory has written.

@@ -122,7 +122,7 @@ func (v *view) entity(id graph.NodeID) *entity {
 }
 
 // ownProperties are those of an entity's node that the memory gives a meaning.
-var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope, propertyMerged, propertyWrites, propertyFields}
+var ownProperties = []string{"name", "entityType", "aliases", "observations", "embedding", propertyEpisodes, propertyScope, propertyMerged, propertyWrites, propertyFields, propertyAdded}
 
 // extras returns the other properties of an entity's node.
 func (v *view) extras(e *entity) Properties {
