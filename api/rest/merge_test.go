@@ -465,3 +465,20 @@ func TestIngest_MergeKeepsALinkWhoseReplacementIsRefused(t *testing.T) {
 	w.want(w.ingestFiles("merge&old_links=delete&on_error=skip", "owners.csv", "ownerId,name\n2,Ada\n3,Bob\n", "tickets.csv", "ticketId,ownerId\n10,2\n11,3\n"), 200)
 	w.wantRows("MATCH (t:Ticket)-->(o) RETURN t.ticketId, o.ownerId ORDER BY t.ticketId", "[[10,1],[11,3]]")
 }
+
+func TestIngest_MergeAsksAboutARelationshipFromTheNodeThatAKeyHasNamed(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	w.cypher(w.keyA, "CREATE (:Owner {ownerId: 1})-[:OWNS]->(:Ticket {id: 10, ownerId: 1, title: 'a'})")
+	wantIn(w, w.want(w.ingest("label=Ticket&merge", "id,ownerId\n10,2\n"), 400), "OWNS")
+	w.want(w.ingest("label=Ticket&merge", "id,ownerId,title\n10,1,b\n"), 200)
+}
+
+func TestIngest_TakesAnEmptyTextForNoValueAmongStoredNumbers(t *testing.T) {
+	cluster := apitest.StartWith(t, 1, apitest.Options{})
+	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
+	w.want(w.ingestFiles("label=Person", "a", "id,age,name\n1,3,Ada\n", "b", "id,age,name\n2,\"\",\"\"\n"), 200)
+	w.want(w.ingest("label=Person", "id,age,name\n3,\"\",\"\"\n"), 200)
+	w.want(w.ingest("label=Person&merge&empty=keep&format=jsonl", `{"id":1,"name":""}`), 200)
+	w.wantRows("MATCH (p:Person) RETURN p.age, p.name ORDER BY p.id", `[[3,"Ada"],[null,""],[null,""]]`)
+}

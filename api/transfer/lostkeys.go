@@ -2,9 +2,11 @@ package transfer
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hivellm/nexus/api/transfer/record"
+	"github.com/hivellm/nexus/graph/cypher/ast"
 	"github.com/hivellm/nexus/graph/value"
 )
 
@@ -14,8 +16,10 @@ import (
 const keepLinks = "--old-links keep"
 
 func (c *conflicts) findLostKeys(shape probeShape, p *probe) error {
-	rows, err := c.query("say "+keepLinks, fmt.Sprintf("%s MATCH (a)-[x]->(b) WITH a, collect(DISTINCT [type(x), labels(b)]) AS links "+
-		"RETURN collect([%s, links, [k IN %s WHERE a[k] IS NOT NULL | [k, a[k]]]])", shape.match(p), shape.a.of("a"), p.propertyList()))
+	rows, err := c.query("say "+keepLinks, fmt.Sprintf("%s AND EXISTS { (a)--() } OPTIONAL MATCH (a)-[x]->(b) "+
+		"WITH a, collect(DISTINCT CASE WHEN x IS NOT NULL THEN [type(x), labels(b)] END) AS links "+
+		"RETURN collect([%s, links, [k IN %s WHERE a[k] IS NOT NULL | [k, a[k]]], EXISTS { (a)<--() }])", shape.match(p), shape.a.of("a"), p.propertyList()))
+	changed := map[string][]*suspect{} // by property, the rows whose nodes have incoming relationships
 	for _, row := range rows {
 		s := p.rows[[3]string{spelling(row[0])}]
 		if s == nil {
@@ -25,6 +29,28 @@ func (c *conflicts) findLostKeys(shape probeShape, p *probe) error {
 			for _, link := range row[1].List() {
 				c.checkChange(s, property, link.List()[0].Str(), link.List()[1])
 			}
+			if !s.row.OnlyLinks && row[3].Bool() {
+				changed[property] = append(changed[property], s)
+			}
+		}
+	}
+	for _, property := range slices.Sorted(maps.Keys(changed)) {
+		if err == nil {
+			err = c.findNamedStarts(shape, p, property, changed[property])
+		}
+	}
+	return err
+}
+
+// findNamedStarts reports a changed property whose stored value is the key of a node that has a relationship to the row's node. A table
+// of relationships may have made that from the same column.
+func (c *conflicts) findNamedStarts(shape probeShape, p *probe, property string, changing []*suspect) error {
+	rows, err := c.query("say "+keepLinks, fmt.Sprintf("%s MATCH (a)<-[x]-(b) WHERE a.%s IN [b.%[2]s, b.id] RETURN collect(DISTINCT [%s, type(x)])",
+		shape.match(p), ast.QuoteName(property), shape.a.of("a")))
+	for _, row := range rows {
+		if s := p.rows[[3]string{spelling(row[0])}]; slices.Contains(changing, s) {
+			c.report(lostKeys, s, "%s changes, and the node that it has named has a relationship %s to the row's node: delete that with a query first, or say %s",
+				property, row[1].Str(), keepLinks)
 		}
 	}
 	return err

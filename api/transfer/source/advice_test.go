@@ -55,7 +55,7 @@ func TestTable_TakesNoMeaningFromOrderOrWords(t *testing.T) {
 		one("knows.csv", "source,target,type\n1,2,mutual\n", "", "[mutual]1>2"),
 		one("sales.csv", "Sales report,North\nproduct,2024-01-31\na,5\nb,6\n", "", "refused", "--header-line"),
 		one("a.csv", "id,x\n1,15.000000\n2,2.500000\n", "", "x:double=2.5"),
-		one("a.csv", "id,kind\n"+strings.Repeat("1,Total\n", 2000), "totals=skip", "left out: 2000 rows with totals"),
+		one("a.csv", "id,kind\n"+strings.Repeat(",Total\n", 2000), "totals=skip", "left out: 2000 rows with totals"),
 	)
 }
 

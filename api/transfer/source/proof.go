@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
@@ -46,6 +47,7 @@ func (t headerProof) check() error {
 		return fault
 	}
 	proven := !t.plain || t.hasUsedName()
+	var aboveFigures []string
 	for at, name := range t.names {
 		var alone sheet.Tally
 		alone.Add(1, name)
@@ -59,13 +61,35 @@ func (t headerProof) check() error {
 		case alone.Figure.Line > 0, name == t.echo.Text, t.resemblesValues(c, name), at == 0 && strings.HasPrefix(name, "# "), t.hasFigures(c) && slices.Contains(t.nulls, name):
 			return ask(at+1, "%.40q looks like data or a comment, not like a column's name", name)
 		case t.hasFigures(c) && !noValue.MatchString(name) && !t.beginsShort:
-			proven = true
+			aboveFigures = append(aboveFigures, name)
 		}
 	}
+	proven = proven || len(aboveFigures) > 1 || len(aboveFigures) == 1 && !t.isSpelledLikeData()
 	if err := t.findSecondHeader(); err != nil || proven {
 		return err
 	}
 	return ask(0, "nothing shows that the row with %.40q is the header, and not data or a title", cmp.Or(t.names...))
+}
+
+// isSpelledLikeData reports whether the row's cells begin in different letter cases, and each above a text as that text does. The names
+// in a header are usually spelled alike, while Ada and pending above Bob and 31 are a row with one odd cell.
+func (t headerProof) isSpelledLikeData() bool {
+	isCapital := func(text string) bool { return strings.IndexFunc(text, unicode.IsUpper) == 0 }
+	texts := 0
+	capitals := 0
+	for at, name := range t.names {
+		c := t.columns[at]
+		if isCapital(name) {
+			capitals++
+		}
+		if below := t.samplesOf(c); !t.hasFigures(c) && len(below) > 0 {
+			if isCapital(name) != isCapital(below[0]) {
+				return false
+			}
+			texts++
+		}
+	}
+	return texts > 0 && capitals > 0 && capitals < len(t.names)
 }
 
 // resemblesValues reports whether a name and the text below it both have the signs of a code or an address, as user1 above user2 has.

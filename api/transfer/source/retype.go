@@ -79,6 +79,11 @@ func (m member) kind() value.Kind {
 	return value.KindNull
 }
 
+// isBlank reports whether a column of plain CSV has nothing but missing values and "", so that it shows no type.
+func (m member) isBlank() bool {
+	return m.t.isPlainText() && !m.declared && m.tally.Cells() == 0 && m.quotedNull.Line == 0 && m.missing.Line == 0 && m.typ == stringType
+}
+
 // open reports whether nothing but its values has decided a column's type.
 func (m member) open() bool { return m.t.plain && !m.declared && m.kind() != value.KindNull }
 
@@ -95,6 +100,7 @@ func (p *Plan) alignTypes() error {
 				common, by = value.KindString, m.t.Name
 			}
 		}
+		blank := slices.DeleteFunc(slices.Clone(family), func(m member) bool { return !m.isBlank() })
 		family = slices.DeleteFunc(family, func(m member) bool { return !m.open() })
 		if common == value.KindFloat {
 			if doubt, isKey := respelledAmong(family); isKey {
@@ -115,6 +121,9 @@ func (p *Plan) alignTypes() error {
 				return m.t.named(m.t.surveyor().doubtMissing(m.column))
 			}
 			m.become(common, fmt.Sprintf("it must suit %s too", by))
+		}
+		for _, m := range blank {
+			m.typ.Kind = cmp.Or(common, value.KindString)
 		}
 	}
 	return nil
@@ -213,7 +222,7 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 			o.Name = ""
 		}
 		for _, c := range t.properties {
-			if m := (member{t, c}); named && m.open() || p.Merge && !c.renamed && !t.exported {
+			if m := (member{t, c}); named && (m.open() || m.isBlank()) || p.Merge && !c.renamed && !t.exported {
 				if members[o] == nil {
 					owners = append(owners, o)
 				}
@@ -236,6 +245,9 @@ func (p *Plan) AdoptTypes(stored func(o Owner, properties []string) (map[string]
 			return err
 		}
 		for _, m := range members[o] {
+			if stored := kinds[m.property]; m.isBlank() && len(stored) > 0 && !slices.Contains(stored, value.KindString) && o.Name != "" {
+				m.typ.Kind = stored[0] // so "" is no value
+			}
 			if m.t.preview.problem = m.t.named(cmp.Or(m.checkSpelling(kinds), m.adopt(o, kinds[m.property]))); m.t.preview.problem != nil {
 				return m.t.preview.problem
 			}

@@ -216,7 +216,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		if isNull {
 			continue
 		}
-		if isBlank && t.given.one("empty") == "keep" {
+		if t.isEmptyText(c, cells) && t.given.one("empty") == "keep" {
 			r.Blank = append(r.Blank, c.property)
 			continue
 		}
@@ -246,6 +246,11 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		r.Links = append(r.Links, t.plan.written[cmp.Or(t.labels...)]...)
 	}
 	return nil
+}
+
+// isEmptyText reports whether a cell that is not null has the empty string.
+func (t *table) isEmptyText(c *column, cells []sheet.Cell) bool {
+	return cells[c.at].Text == "" && (t.typed == nil || t.cells[c.at].Value.Kind() == value.KindString)
 }
 
 // isAbsent reports whether the current row is a record in JSON that lacks a field.

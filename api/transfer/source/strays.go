@@ -1,21 +1,18 @@
 package source
 
 import (
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/hivellm/nexus/api/transfer/record"
 	"github.com/hivellm/nexus/api/transfer/sheet"
-	"github.com/hivellm/nexus/graph/value"
 )
 
 // Spreadsheets and joined files have rows that are no data: totals, the header again, and remarks or another table below an empty row. No other cell of a row shows that it is data, since
 // totals may have a count where the id is.
 
-// totals are the words that name a row of totals. Without --totals they only cause a question.
+// totals are the words that name a row of totals. By themselves they only cause a question.
 var totals = strings.Fields("total totals subtotal grandtotal sum summe zwischensumme gesamt gesamtsumme gesamtergebnis insgesamt totale totaal summa razem suma итого всего 合計 小計 合计 小计 总计 합계")
 
 // longestTotals is the length in bytes up to which a whole text may name a row of totals.
@@ -45,6 +42,10 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 	slices.Sort(names)
 	mayHaveTotals := t.surveyor().mayHaveTotals()
 	skips := t.given.one("totals") == "skip"
+	proof := totalsProof{key: key, group: make([][2]float64, len(names)), all: make([][2]float64, len(names))}
+	if t.Head == nil {
+		proof.lastLine = t.lastLine
+	}
 	var first []bool // by column, whether the first row has a figure
 	return func(line int, cells []sheet.Cell) error {
 		isApart := t.isApart && first != nil
@@ -57,14 +58,17 @@ func withoutStrays(t *table, row rowFunc, bad func(*record.Fault) error) rowFunc
 			return row(line, cells)
 		}
 		at, alone := findTotals(cells[:len(names)], key)
-		t.lastLine = line
+		t.lastLine = max(t.lastLine, line)
+		isProven := skips && proof.next(line, cells[:len(names)], alone)
 		switch {
-		case skips && (alone || line == t.lineOfSums):
+		case isProven, skips && line == t.lineOfSums:
 			t.skippedTotals++
 			if t.skippedTotals <= listedTotals {
 				t.note("left out: line %d, which has totals", line)
 			}
 			return nil
+		case alone && skips:
+			return bad(record.Faultf(line, at+1, "the row has %.40q, but no sum of the rows above it, so it may be data: delete the rows of totals, and say --totals keep", cells[at].Text))
 		case alone:
 			return bad(record.Faultf(line, at+1, "the row has %.40q, and may hold totals: say --totals skip or --totals keep", cells[at].Text))
 		case line == t.lineOfSums:
@@ -99,32 +103,6 @@ func (t surveyor) hasTotalsAsID(cells []sheet.Cell) bool {
 
 func (t surveyor) mayHaveTotals() bool {
 	return t.plain && !t.edgeListed && (t.typed == nil || t.worksheet) && t.given.one("totals") != "keep"
-}
-
-// sum adds up the numbers of a column, with a decimal point and with a comma. last is the latest, which is not in above yet.
-type sum struct {
-	above, last     [2]float64
-	lastLine, terms int // terms counts all but zeros
-}
-
-func (s *sum) add(line int, text string) {
-	if text[0] > '9' {
-		return
-	}
-	for i, mark := range []byte(".,") {
-		s.above[i] += s.last[i]
-		s.last[i], _ = strconv.ParseFloat(sheet.Style{Decimal: mark}.Plain(value.KindFloat, text), 64) // 0 for no number
-	}
-	s.lastLine = line
-	if s.last != [2]float64{} {
-		s.terms++
-	}
-}
-
-// endsIn reports whether a line has the sum of three or more numbers above it. Two are too often so by chance, as 1, 2 and 3.
-func (s *sum) endsIn(line int) bool {
-	isSum := func(i int) bool { return math.Abs(s.above[i]-s.last[i]) < 1e-9*math.Abs(s.last[i]) }
-	return s.lastLine == line && s.terms > 3 && (isSum(0) || isSum(1))
 }
 
 // findSums looks whether the last row has the sum of a column, whatever it is called, and then surveys the table without it.
