@@ -173,7 +173,7 @@ func (r *Router) enterTenant(ctx context.Context, registry *fsm.Registry, at ten
 		}
 		return Pass{}, r.Explainer.Explain(fsm.ErrTenantLost)
 	}
-	if registry.DeletedHere(at.Tenant) { // it may have been imported again, which only the home knows
+	if residence, _ := registry.Residence(at.Tenant); registry.DeletedHere(at.Tenant) || residence.Phase == tenancy.PhaseDiverged { // it may have been imported again, which only the home knows
 		if now, err := r.ask(ctx, Name{Tenant: at.Tenant}); err == nil && now.Epoch > at.Epoch {
 			at = now
 		}

@@ -15,8 +15,8 @@ const discardedUsers = "if this has deleted a lost tenant of a HiveHub user, and
 func (p cellCommands) cellDiscardCommand() *cobra.Command {
 	var confirmed bool
 	command := &cobra.Command{
-		Use: "discard NAME ID... --yes", Short: "Give up tenants that a cell has lost, or delete its diverged copies", Args: cobra.MinimumNArgs(2),
-		Long: "\"nexus doctor\" names their ids. The HiveHub user of a lost tenant gets a new, empty one. No tenant that is served is touched.",
+		Use: "discard NAME ID... --yes", Short: "Delete a cell's diverged copies", Args: cobra.MinimumNArgs(2),
+		Long: "\"nexus doctor\" names their ids. It also gives up a lost tenant of which the cell has never had a copy; \"nexus tenant delete\" gives up any lost tenant. No tenant that is served is touched.",
 		RunE: func(c *cobra.Command, arguments []string) error {
 			if at := slices.IndexFunc(arguments[1:], func(id string) bool { return !isTenantID(id) }); at >= 0 {
 				return usage("%q is not the id of a tenant, such as t7", arguments[1+at])
