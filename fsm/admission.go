@@ -3,6 +3,7 @@ package fsm
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/hivellm/nexus/api/apierror"
@@ -113,6 +114,21 @@ func (r *roster) keyHolder(id string) tenancy.ID {
 	return r.routeHolder(tenancy.RouteOfKey(id))
 }
 
+// knownGrace returns when a key's grace period ends here, which another cluster may have chosen otherwise than the file's. It is 0 if the key
+// has been rotated and nothing shows until when. records keeps what it has read.
+func (r *roster) knownGrace(id string, rotated bool, records map[tenancy.ID]tenancy.Record) (untilMs int64) {
+	route := tenancy.RouteOfKey(id)
+	holder := r.formerHolder(route)
+	if _, read := records[holder]; !read {
+		records[holder] = r.storedRecord(holder)
+	}
+	fact, _ := records[holder].Find(tenancy.FactKey, route)
+	if untilMs, known := fact.GraceUntilMs(); known || rotated {
+		return untilMs
+	}
+	return math.MaxInt64
+}
+
 // amend returns an admission with what the service knows of its tenant: the present name and revocations. The tenant
 // may have no id yet.
 func (r *roster) amend(a command.Admission, nowMs int64) (*command.Admission, error) {
@@ -123,11 +139,14 @@ func (r *roster) amend(a command.Admission, nowMs int64) (*command.Admission, er
 		a.Account.Name = own
 	}
 	keys := make([]tenancy.KeyRecord, 0, len(a.Keys))
+	records := map[tenancy.ID]tenancy.Record{}
 	for _, key := range a.Keys {
 		revoked, final, err := readAnyRevocation(r.sys, tenancy.RouteOfKey(key.ID))
 		r.note(err)
 		if revoked && (final || key.RevokedAtMs == 0) {
 			key = key.Revoked(nowMs)
+		} else if key.GraceUntilMs != 0 {
+			key.GraceUntilMs = min(key.GraceUntilMs, r.knownGrace(key.ID, revoked, records))
 		}
 		switch holder := r.keyHolder(key.ID); {
 		case holder.IsZero() || holder == id:
@@ -254,6 +273,14 @@ func (b *importBatch) record(a *command.Admission) {
 	record = record.Merged(tenancy.Record{Keys: b.endedKeys(a, b.keysOfOtherIDs(a))}) // so that the tenant's later files carry them too
 	a.Ended = ended[:min(len(ended), command.MaxRoutes)]
 	record.Add(inherited...)
+	if a.Account.UserID != "" {
+		record.Add(tenancy.CreationFact(&a.Account))
+	}
+	for i := range a.Keys {
+		if a.Keys[i].GraceUntilMs > b.state.clock.logTimeMs {
+			record.Add(tenancy.KeyFact(&a.Keys[i])) // a repeated admission must find the grace period of the revocation above
+		}
+	}
 	last := record.Admission()
 	record.Add(tenancy.Fact{Kind: tenancy.FactAdmission, Epoch: max(last.Epoch, a.Epoch), AtMs: last.AtMs + 1})
 	record.End(tenancy.FactDeletion)

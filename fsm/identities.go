@@ -197,19 +197,48 @@ func (r *roster) readStanding(id tenancy.ID) Standing {
 }
 
 // find returns the tenant with the identity of an account, and prefers the account's id among equals. It is zero if there is none.
-func (r *roster) find(account *tenancy.Account) (best Standing) {
+func (r *roster) find(account *tenancy.Account) Standing {
+	return r.highest(r.idsOf(account), account.ID)
+}
+
+// idsOf returns the ids that have the identity of an account, in ascending order.
+func (r *roster) idsOf(account *tenancy.Account) []tenancy.ID {
 	identity := tenancy.IdentityOf(account)
 	ids := append(r.storedIDs(identity), r.TenantsWith(identity)...)
 	if account.UserID != "" {
 		ids = append(ids, r.route(tenancy.RouteOfUser(account.UserID)))
 	}
 	slices.SortFunc(ids, tenancy.ID.Compare)
+	return ids
+}
+
+func (r *roster) highest(ids []tenancy.ID, preferred tenancy.ID) (best Standing) {
 	for _, id := range ids {
-		if s := r.standing(id); best.Tenant.IsZero() || s.State > best.State || s.State == best.State && id == account.ID {
+		if s := r.standing(id); best.Tenant.IsZero() || s.State > best.State || s.State == best.State && id == preferred {
 			best = s
 		}
 	}
 	return best
+}
+
+// findReturning returns the tenant that a file would become with --same-tenant, and whether the file is of that very tenant. All tenants
+// of a user share an identity. But one that is gone returns only from its own files, since it would bring back its id and its keys.
+// isOwn says that the file is of this service.
+func (r *roster) findReturning(file *tenancy.Account, isOwn bool) (s Standing, isSame bool) {
+	isFileOf := func(id tenancy.ID) bool {
+		_, created := r.record(id).Find(tenancy.FactCreation, tenancy.CreationFact(file).ID)
+		return file.UserID == "" || created || isOwn && id == file.ID
+	}
+	ids := slices.DeleteFunc(r.idsOf(file), func(id tenancy.ID) bool { return !r.standing(id).Exists() && !isFileOf(id) && !r.isOnlyGranted(id) })
+	s = r.highest(ids, file.ID)
+	return s, isFileOf(s.Tenant)
+}
+
+// isOnlyGranted reports whether an id was granted to an import, and has never had a tenant.
+func (r *roster) isOnlyGranted(id tenancy.ID) bool {
+	record := r.storedRecord(id)
+	wasCreated := slices.ContainsFunc(record.Facts, func(f tenancy.Fact) bool { return f.Kind == tenancy.FactCreation })
+	return r.standing(id).State == StateUnknown && !wasCreated && len(record.Keys) == 0
 }
 
 // nameHolder returns the tenant that has a name, or zero. The home's first tenants have no routes until they move.
@@ -266,6 +295,16 @@ func (d Directory) Find(account *tenancy.Account) (Standing, error) {
 	return consult(d, func(r *roster) Standing { return r.find(account) })
 }
 
+// FindReturning is Find for an import of the tenant itself. isOwn says that the file is of this service, and isSame that the file is
+// of the tenant that was found, and not only of its user.
+func (d Directory) FindReturning(file *tenancy.Account, isOwn bool) (s Standing, isSame bool, err error) {
+	s, err = consult(d, func(r *roster) (s Standing) {
+		s, isSame = r.findReturning(file, isOwn)
+		return s
+	})
+	return s, isSame, err
+}
+
 // HasElder reports whether a cell has a tenant's identity under an earlier id, which a restored home had forgotten.
 func (d Directory) HasElder(id tenancy.ID) (bool, error) {
 	return consult(d, func(r *roster) bool { return r.hasElder(id) })
@@ -303,7 +342,7 @@ func (b *directoryBatch) grantID(c *command.GrantTenantID) Result {
 	r, id := b.roster(), c.Issued
 	_, inRegistry := b.state.tenants.Get(id.Number())
 	unused := !id.IsZero() && id.Number() < b.state.cluster.history.FirstTenant && !inRegistry && r.placement(id).Cell == 0 && r.identity(id) == ""
-	granted := r.storedIDs(c.Identity)
+	granted := slices.DeleteFunc(r.storedIDs(c.Identity), func(other tenancy.ID) bool { return !r.isOnlyGranted(other) })
 	b.must(r.err)
 	if len(granted) > 0 {
 		id = granted[0]

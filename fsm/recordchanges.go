@@ -156,7 +156,7 @@ func (b *tenantBatch) settle(id tenancy.ID) {
 	}
 }
 
-// missingKeys returns the keys of a served tenant's record that the cell lacks, or lacks the rotation of. The cell may have been restored,
+// missingKeys returns the keys of a served tenant's record that the cell lacks, or lets work for longer. The cell may have been restored,
 // or a restored home may have changed its outdated copy. A restored cell also gets what HiveHub has last said of a key that it has generated.
 func (r *roster) missingKeys(id tenancy.ID) []tenancy.KeyRecord {
 	if t, known := r.tenants.Get(id.Number()); !known || !t.phase().Serves() || !r.hasData(id) {
@@ -172,8 +172,11 @@ func (r *roster) missingKeys(id tenancy.ID) []tenancy.KeyRecord {
 		if fact.Key == "" || key == nil {
 			return fact.Key == ""
 		}
-		isNewer := fact.Ended || r.cells.Unconfirmed && fact.Name != "" && fact.Epoch > key.AuthVersion
-		return key.RevokedAtMs != 0 || !isNewer
+		if key.RevokedAtMs != 0 {
+			untilMs, known := fact.GraceUntilMs()
+			return !known || untilMs >= key.GraceUntilMs
+		}
+		return !fact.Ended && !(r.cells.Unconfirmed && fact.Name != "" && fact.Epoch > key.AuthVersion)
 	})
 	return slices.DeleteFunc(record.UnrevokedKeys(), func(key tenancy.KeyRecord) bool {
 		revoked, final, err := readAnyRevocation(r.sys, tenancy.RouteOfKey(key.ID))
@@ -186,6 +189,9 @@ func (r *roster) missingKeys(id tenancy.ID) []tenancy.KeyRecord {
 // regainKeys gives a tenant the keys of its record. Otherwise a key would be dead and unlisted, until a restore or an import revived it.
 func (b *keyBatch) regainKeys(id tenancy.ID) {
 	for _, key := range readRoster(b.batchContext, func(r *roster) []tenancy.KeyRecord { return r.missingKeys(id) }) {
+		if own, known := b.state.keys.Get(key.ID); known {
+			key.AuthVersion = max(key.AuthVersion, own.AuthVersion+1)
+		}
 		b.must(b.set(&key))
 	}
 }

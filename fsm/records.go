@@ -68,6 +68,9 @@ func (r *roster) record(id tenancy.ID) tenancy.Record {
 		return cmp.Compare(max(b.CreatedAtMs, b.RevokedAtMs), max(a.CreatedAtMs, a.RevokedAtMs))
 	})
 	var news tenancy.Record
+	if t, known := r.tenants.Get(id.Number()); known && t.account.UserID != "" {
+		news.Facts = append(news.Facts, tenancy.CreationFact(t.account))
+	}
 	record := r.facts(id)
 	taken := map[bool]int{}
 	for _, key := range keys {
@@ -165,7 +168,9 @@ func (d Directory) Barred(user string, next tenancy.ID) (bool, error) {
 
 // suspendedBefore returns that tenant, or zero if it is not suspended.
 func (r *roster) suspendedBefore(user string, next tenancy.ID) tenancy.ID {
-	earlier := slices.DeleteFunc(r.storedIDs(tenancy.IdentityOf(&tenancy.Account{UserID: user})), func(id tenancy.ID) bool { return id.Compare(next) >= 0 })
+	earlier := slices.DeleteFunc(r.storedIDs(tenancy.IdentityOf(&tenancy.Account{UserID: user})), func(id tenancy.ID) bool {
+		return id.Compare(next) >= 0 || r.isOnlyGranted(id)
+	})
 	if len(earlier) == 0 || !r.facts(earlier[len(earlier)-1]).Held(tenancy.FactSuspension) {
 		return tenancy.ID{}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strconv"
 )
 
 // MaxFacts bounds the facts of a Record, and MaxRecordKeys its keys. Both are part of the log's format.
@@ -25,9 +26,11 @@ const (
 	// FactKey is one of the tenant's newest keys. It has the key's route, and its version as the epoch. If HiveHub has generated the key,
 	// its name is the hub's id, by which the gateway knows it.
 	FactKey
+	// FactCreation is the time at which a user's tenant was created, which all its files have. It tells the tenants of one user apart.
+	FactCreation
 )
 
-// Fact is a name that a tenant has had, a hold, its last arrival, or a key.
+// Fact is a name that a tenant has had, a hold, its last arrival, a key, or its creation.
 type Fact struct {
 	Kind FactKind `json:"kind"`
 	// ID is the route of a name or a key, or tells a hold from all others. It is zero for a stamp.
@@ -51,17 +54,9 @@ func NewHold(kind FactKind, seed string, atMs int64) Fact {
 	return Fact{Kind: kind, ID: routeOf('h', seed), AtMs: atMs}
 }
 
-// MaxKeyFactBytes bounds Fact.Key, and is enough for every valid key. It is part of the log's format. maxKeyFactsBytes bounds those of a
-// record together, so that it fits into a command.
-const MaxKeyFactBytes, maxKeyFactsBytes = 8 << 10, 2 << 20
-
-// KeyFact returns the fact about a key. It has ended if the key was revoked or rotated.
-func KeyFact(key *KeyRecord) Fact {
-	fact := Fact{Kind: FactKey, ID: RouteOfKey(key.ID), Name: key.Narrowing.HubID, Epoch: key.AuthVersion, AtMs: key.CreatedAtMs, Ended: key.RevokedAtMs != 0}
-	if encoded, err := EncodeKeyRecord(key); err == nil && len(encoded) <= MaxKeyFactBytes && (!fact.Ended || key.GraceUntilMs != 0) {
-		fact.Key = string(encoded)
-	}
-	return fact
+// CreationFact returns the FactCreation of an account.
+func CreationFact(a *Account) Fact {
+	return Fact{Kind: FactCreation, ID: routeOf('c', strconv.FormatInt(a.CreatedAtMs, 10)), AtMs: a.CreatedAtMs}
 }
 
 // IsStamp reports whether a hold is the last status that feature level 23 has stamped. It has ended if that status is active.
@@ -135,11 +130,13 @@ func (r *Record) Add(news ...Fact) {
 		}
 		own := r.Facts[at]
 		switch order := cmp.Or(cmp.Compare(own.Epoch, fact.Epoch), cmp.Compare(own.AtMs, fact.AtMs)); {
+		case own == fact:
+		case fact.Kind == FactKey:
+			r.Facts[at] = slices.MaxFunc([]Fact{own, fact}, compareKeyFacts)
 		case order < 0:
 			r.Facts[at] = fact
 		case order == 0:
 			r.Facts[at].Ended = own.Ended || fact.Ended
-			r.Facts[at].Key = max(own.Key, fact.Key)
 		}
 		r.Facts[at].Turn = max(own.Turn, fact.Turn)
 	}

@@ -23,6 +23,15 @@ func drawRecord(t *rapid.T) Record {
 			fact = Fact{Kind: FactSuspension, ID: Route{byte(few("id"))}, Epoch: uint64(few("epoch"))}
 		}
 		fact.AtMs, fact.Ended = int64(few("time")), few("ended") == 0
+		if few("about a key") == 0 {
+			key := KeyRecord{ID: "AAAAAAAAAAAAAAAA", Role: RoleTenant, Kind: KeyLive, Tenant: IDFromNumber(1), AuthVersion: uint64(1 + few("version")), CreatedAtMs: 1}
+			if few("rotated") > 0 {
+				key = key.Rotated(5, int64(few("grace")))
+			}
+			ended := fact.Ended
+			fact = KeyFact(&key)
+			fact.Ended = fact.Ended || ended
+		}
 		record = record.Merged(Record{Facts: []Fact{fact}, Keys: []Route{{byte(few("key"))}}})
 	}
 	return record

@@ -52,9 +52,9 @@ type importQuestion struct {
 type Grant struct {
 	// Location has no tenant until one is granted.
 	tenancy.Location
-	// Name is the one that the tenant will get. Known says that the service has had it, and Lost that it still has it.
-	Name        string
-	Known, Lost bool
+	// Name is the one that the tenant will get. Lost says that the service still has the tenant.
+	Name string
+	Lost bool
 	// Version is that of the tenant's fsm.Standing.
 	Version uint64
 	// Issued is the id in the file, if this service has issued it to the tenant itself.
@@ -92,7 +92,6 @@ func (i *Importer) plan(ctx context.Context, from tenancy.CellID, q importQuesti
 			"To take the file's keys and revocations too, delete the tenant first", original.Tenant)
 	case q.SameTenant:
 		plan.Tenant = original.Tenant
-		plan.Known = original.State != fsm.StateUnknown
 		plan.Lost = original.Exists()
 		record, err := i.Machine.Directory().Record(original.Tenant)
 		if err != nil {
@@ -187,9 +186,16 @@ func (i *Importer) findOriginal(ctx context.Context, file *tenancy.Account, q *i
 func (i *Importer) lookUp(file *tenancy.Account, q *importQuestion) (fsm.Standing, error) {
 	directory := i.Machine.Directory()
 	source := &q.Source
-	s, err := directory.Find(file)
-	if err != nil || !source.SameTenant || !source.Into.IsZero() && source.Into == s.Tenant {
+	if !source.SameTenant {
+		return directory.Find(file)
+	}
+	s, isSame, err := directory.FindReturning(file, i.IsOwn(source))
+	if err != nil || !source.Into.IsZero() && source.Into == s.Tenant {
 		return s, err
+	}
+	if s.Exists() && !isSame && i.Hub() == nil { // without a hub, each service chooses its own user ids
+		return s, apierror.New(apierror.AlreadyExists, "Tenant %s has the file's user id %q, but the file is of another tenant, and no hub says that both are one customer. "+
+			"If they are, add --into id:%[1]s. Otherwise use --name NAME instead of --same-tenant, for a copy without a user", s.Tenant, file.UserID)
 	}
 	named, err := directory.Standing(cmp.Or(source.Into, file.ID))
 	switch unidentified := named.Exists() && named.Identity == "" && named.Tenant != s.Tenant; {

@@ -32,7 +32,7 @@ func (a *Admin) findTarget(id tenancy.ID, r *TenantImport) (*tenancy.Account, er
 	switch {
 	case err != nil:
 		return nil, err
-	case tenancy.IdentityOf(target) == tenancy.IdentityOf(file) && !a.mayBeNamesakes(target, file, r):
+	case tenancy.IdentityOf(target) == tenancy.IdentityOf(file) && !a.mayBeNamesakes(target, file):
 		return target, nil
 	case target.UserID != file.UserID && target.UserID != "" && file.UserID != "":
 		return nil, apierror.New(apierror.AlreadyExists, "The file is that of HiveHub's user %s, and tenant %s belongs to user %s", file.UserID, id, target.UserID)
@@ -43,8 +43,8 @@ func (a *Admin) findTarget(id tenancy.ID, r *TenantImport) (*tenancy.Account, er
 }
 
 // mayBeNamesakes reports whether two tenants of one user id may be two customers. Without a hub, each service chooses its own user ids.
-func (a *Admin) mayBeNamesakes(target, file *tenancy.Account, r *TenantImport) bool {
-	return file.UserID != "" && a.config.Control == nil && file.CreatedAtMs != target.CreatedAtMs && !a.config.Importer.IsOwn(&r.Source)
+func (a *Admin) mayBeNamesakes(target, file *tenancy.Account) bool {
+	return file.UserID != "" && a.config.Control == nil && file.CreatedAtMs != target.CreatedAtMs
 }
 
 // RefuseUnadmitted refuses the plain swap of prepared data once tenants have identities: nothing has said whose data that is.

@@ -184,7 +184,7 @@ func (a *Admin) admissionOf(r *TenantImport) (*command.Admission, error) {
 	return admission, nil
 }
 
-// holdsOf returns the suspensions that an import adds. No resumption here was meant for the stamp of another service, and no hub resumes a copy.
+// holdsOf returns the suspensions that an import adds. No resumption here was meant for a later file of another service, and no hub resumes a copy.
 func (a *Admin) holdsOf(r *TenantImport) ([]tenancy.Fact, error) {
 	var record tenancy.Record
 	for _, hold := range r.Holds {
@@ -194,8 +194,8 @@ func (a *Admin) holdsOf(r *TenantImport) ([]tenancy.Fact, error) {
 		if !r.SameTenant {
 			hold.Kind = tenancy.FactSuspension
 		}
-		if hold.IsStamp() && (!r.SameTenant || !a.config.Importer.IsOwn(&r.Source)) {
-			hold = tenancy.NewHold(hold.Kind, fmt.Sprint(r.Service, " ", hold.Epoch, " ", hold.AtMs), hold.AtMs)
+		if !r.SameTenant || !a.config.Importer.IsOwn(&r.Source) {
+			hold = tenancy.NewHold(hold.Kind, fmt.Sprint(r.Service, " ", hold.ID, " ", hold.Epoch, " ", hold.AtMs, " ", r.Plan.AsOfMs), hold.AtMs)
 		}
 		record.Add(hold)
 	}
@@ -283,13 +283,13 @@ func (a *Admin) findHubRevocations(ctx context.Context, r *TenantImport, ok *all
 	return nil
 }
 
-// hasOnlyKnownKeys reports whether the service has had the tenant with all the keys that the import makes work.
+// hasOnlyKnownKeys reports whether the file is of this service, or the service has had all the keys that the import makes work.
 func (ok *allowed) hasOnlyKnownKeys() bool {
 	isNew := func(key tenancy.KeyRecord) bool {
 		_, known := tenancy.Record{Facts: ok.grant.Keys}.Find(tenancy.FactKey, tenancy.RouteOfKey(key.ID))
 		return !known && (key.RevokedAtMs == 0 || key.GraceUntilMs != 0)
 	}
-	return ok.grant.Known && (!ok.grant.Issued.IsZero() || !slices.ContainsFunc(ok.Keys, isNew))
+	return !ok.grant.Issued.IsZero() || !slices.ContainsFunc(ok.Keys, isNew)
 }
 
 // dropReplacements leaves out the new keys whose originals were revoked after the file was made.

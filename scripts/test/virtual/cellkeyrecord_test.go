@@ -83,3 +83,64 @@ func TestCells_ADivergedCopyKeepsNoUserOutOfItsCell(t *testing.T) {
 		s.wantNodes(ann.key, 0)
 	})
 }
+
+func TestCells_OfTwoGracePeriodsOfAKeyTheShorterHolds(t *testing.T) {
+	for _, seconds := range [][2]int{{2, 3000}, {3000, 2}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newService(t, 1)
+			home := s.cells[0]
+			shop, key := s.tenantIn(home, "shop", "")
+			earlier, east := home.copyOf(t), s.addCell("east")
+			s.move(shop.ID, east)
+			rotate := func(via *cell, seconds int) {
+				expect(t, "the rotation", s.operate(via, http.MethodPost, "/admin/keys/"+key.KeyID+"/rotate", map[string]any{"grace_seconds": seconds}), "")
+			}
+			rotate(east, seconds[0])
+			rotated := east.copyOf(t)
+			home.recoverFrom(t, earlier)
+			rotate(home, seconds[1])
+			s.rejoin(east)
+			time.Sleep(10 * time.Second)
+			expect(t, "after the join", east.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
+			east.recoverFrom(t, rotated)
+			time.Sleep(untilSilent)
+			expect(t, "after a restore", east.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
+		})
+	}
+}
+
+func TestImport_LengthensNoGracePeriod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newService(t, 1)
+		home := s.cells[0]
+		cli := commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "")
+		earlier := home.copyOf(t)
+		cli.run(0, "key", "rotate", key.KeyID, "--grace-seconds", "86400")
+		export := cli.save("tenant", "export", "shop")
+		home.recoverFrom(t, earlier)
+		cli.run(0, "key", "rotate", key.KeyID, "--grace-seconds", "30")
+		s.deleteTenant(shop.ID)
+		time.Sleep(5 * time.Second)
+		cli.imports(0, export, "--same-tenant")
+		home.must(t, key.Key, "RETURN 1")
+		time.Sleep(time.Minute)
+		expect(t, "the rotated key", home.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
+	})
+}
+
+func TestCells_AnImportedTenantIsFoundBeyondItsDivergedCopy(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		shop, key := s.tenantIn(home, "shop", "east")
+		home.must(t, key.Key, "CREATE ()")
+		s.addCell("west")
+		export, earlier := cli.save("tenant", "export", "shop"), east.copyOf(t)
+		s.deleteTenant(shop.ID)
+		time.Sleep(5 * time.Second)
+		east.recoverFrom(t, earlier)
+		time.Sleep(untilSilent)
+		cli.imports(0, export, "--same-tenant", "--cell", "west")
+		home.must(t, key.Key, "RETURN 1")
+	})
+}

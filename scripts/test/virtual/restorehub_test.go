@@ -245,7 +245,6 @@ func TestImport_OfADeletedUserWithRetainedDataNamesWhatWorks(t *testing.T) {
 
 func TestImport_AsksWhetherTwoServicesWithoutAHubMeanOneUser(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		withoutHub := func(o *apitest.Options) { o.Control = nil }
 		abroad, s := newService(t, 1, withoutHub), newService(t, 1, withoutHub)
 		here, there := commandLine{s: s, via: s.cells[0]}, commandLine{s: abroad, via: abroad.cells[0]}
 		there.run(0, "tenant", "create", "ann", "--user-id", "42")
