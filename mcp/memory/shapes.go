@@ -35,7 +35,7 @@ func (p *plan) guardShape(s update, id graph.NodeID) {
 	linkKeys := map[string]bool{}
 	for x := range p.links(&entity{id: id}, graph.Outgoing) {
 		newest = max(newest, int64(x.Relationship()))
-		size += 1 + p.noteUnlistedKeys(x.Relationship(), linkKeys)
+		size += 1 + noteUnlistedKeys(p.g, x.Relationship(), linkKeys)
 	}
 	own.linkKeys = slices.Sorted(maps.Keys(linkKeys))
 	name := fmt.Sprintf("%q %q %q", own.labels, own.keys, own.linkKeys)
@@ -49,11 +49,11 @@ func (p *plan) guardShape(s update, id graph.NodeID) {
 }
 
 // noteUnlistedKeys adds the keys of a relationship that its mark does not list, and returns the number of all its keys.
-func (p *plan) noteUnlistedKeys(id graph.RelationshipID, unlisted map[string]bool) int {
+func noteUnlistedKeys(g graph.Reserving, id graph.RelationshipID, unlisted map[string]bool) int {
 	var keys, listed []string
-	p.g.VisitRelationshipProperties(id, func(key graph.PropertyKey, x value.Value) bool {
-		keys = append(keys, p.g.PropertyKeyName(key))
-		if p.g.PropertyKeyName(key) == propertyFields && x.Kind() == value.KindList {
+	g.VisitRelationshipProperties(id, func(key graph.PropertyKey, x value.Value) bool {
+		keys = append(keys, g.PropertyKeyName(key))
+		if g.PropertyKeyName(key) == propertyFields && x.Kind() == value.KindList {
 			listed = textsOf(x)
 		}
 		return true

@@ -216,7 +216,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 		if isNull {
 			continue
 		}
-		if t.isEmptyText(c, cells) && t.given.one("empty") == "keep" {
+		if isEmptyText(t, c, cells) && t.given.one("empty") == "keep" {
 			r.Blank = append(r.Blank, c.property)
 			continue
 		}
@@ -249,7 +249,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 }
 
 // isEmptyText reports whether a cell that is not null has the empty string.
-func (t *table) isEmptyText(c *column, cells []sheet.Cell) bool {
+func isEmptyText(t *table, c *column, cells []sheet.Cell) bool {
 	return cells[c.at].Text == "" && (t.typed == nil || t.cells[c.at].Value.Kind() == value.KindString)
 }
 
