@@ -52,3 +52,16 @@ func TestRemember_RefusesAnAliasThatTheCallMakesAmbiguous(t *testing.T) {
 		}
 	}
 }
+
+func TestForget_KeepsAnEntityThatAnotherEpisodeHasDescribed(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Bea","entityType":"person"}],"relations":[{"from":"Bea","relationType":"knows","to":"Cid"}],"episode":"onboarding"}`)
+	w.works(w.keyA, "remember", `{"entities":[{"name":"Bea","observations":["likes soup"]}],"episode":"lunch"}`)
+	w.works(w.keyA, "forget", `{"entities":["Cid"]}`)
+	for _, step := range [][2]string{{"lunch", `"entities":0`}, {"onboarding", `"entities":1`}} {
+		if got := w.works(w.keyA, "forget", `{"episode":"`+step[0]+`"}`); !strings.Contains(got.text, step[1]) {
+			t.Errorf("%s: %s", step[0], got.text)
+		}
+	}
+}

@@ -7,7 +7,7 @@ import (
 	"github.com/hivellm/nexus/graph/value"
 )
 
-// propertyEpisodes marks an entity that exists only because episodes spoke of it. It lists those that named the entity without a
+// propertyEpisodes marks an entity that exists only because episodes spoke of it. It lists those that described the entity, or named it without a
 // fact; "" stands for any other source. The entity is forgotten with the last of those episodes and of its facts.
 const propertyEpisodes = "memory_episodes"
 
@@ -32,10 +32,15 @@ func (l *learner) noteEpisode(listed []Entity) {
 		}
 	}
 	for i, given := range listed {
-		if e := l.listed[i]; !withFacts[naming{e, e.otherName(given.Name)}] {
+		if e := l.listed[i]; !withFacts[naming{e, e.otherName(given.Name)}] || l.record(e).isDescribed() {
 			l.namedIn(e, given.Name, l.source.Episode)
 		}
 	}
+}
+
+// isDescribed reports whether the plan gives an entity a type, an alias or an embedding. Those outlast the facts that come with them.
+func (r *record) isDescribed() bool {
+	return r.typed || len(r.newAliases) > 0 || !r.set["embedding"].IsNull()
 }
 
 // episodesOf returns an entity's propertyEpisodes with the plan's changes. An entity without it has another source.

@@ -297,7 +297,7 @@ func (p *plan) claimAlias(e *entity, name string) bool {
 func checkNull(v *view, name string, hasValue bool) {
 	if hasValue {
 		v.fail(apierror.New(apierror.BadRequest, "The property %q is null, but has a value. To keep that, leave the property out. Otherwise pass a new value, "+
-			"end its fact with valid_to, or remove a field of create_entities with Cypher. Nothing was changed", shorten(name, maxLine)))
+			"end its fact with valid_to, or remove a field of create_entities, and its name in memory_fields, with Cypher. Nothing was changed", shorten(name, maxLine)))
 	}
 }
 
