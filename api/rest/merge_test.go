@@ -469,7 +469,7 @@ func TestIngest_MergeKeepsALinkWhoseReplacementIsRefused(t *testing.T) {
 func TestIngest_MergeAsksAboutARelationshipFromTheNodeThatAKeyHasNamed(t *testing.T) {
 	cluster := apitest.StartWith(t, 1, apitest.Options{})
 	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
-	w.cypher(w.keyA, "CREATE (:Owner {ownerId: 1})-[:OWNS]->(:Ticket {id: 10, ownerId: 1, title: 'a'})")
+	w.cypher(w.keyA, "CREATE (:Owner {number: '1'})-[:OWNS]->(:Ticket {id: 10, ownerId: 1, title: 'a'})")
 	wantIn(w, w.want(w.ingest("label=Ticket&merge", "id,ownerId\n10,2\n"), 400), "OWNS")
 	w.want(w.ingest("label=Ticket&merge", "id,ownerId,title\n10,1,b\n"), 200)
 }
@@ -479,6 +479,7 @@ func TestIngest_TakesAnEmptyTextForNoValueAmongStoredNumbers(t *testing.T) {
 	w := newWorld(t, cluster, cluster.Leader(t).HTTP)
 	w.want(w.ingestFiles("label=Person", "a", "id,age,name\n1,3,Ada\n", "b", "id,age,name\n2,\"\",\"\"\n"), 200)
 	w.want(w.ingest("label=Person", "id,age,name\n3,\"\",\"\"\n"), 200)
+	wantIn(w, w.want(w.ingest("label=Person&merge&format=jsonl", `{"id":1,"name":""}`), 400), "--empty keep")
 	w.want(w.ingest("label=Person&merge&empty=keep&format=jsonl", `{"id":1,"name":""}`), 200)
 	w.wantRows("MATCH (p:Person) RETURN p.age, p.name ORDER BY p.id", `[[3,"Ada"],[null,""],[null,""]]`)
 }

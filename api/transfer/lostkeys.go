@@ -42,14 +42,15 @@ func (c *conflicts) findLostKeys(shape probeShape, p *probe) error {
 	return err
 }
 
-// findNamedStarts reports a changed property whose stored value is the key of a node that has a relationship to the row's node. A table
+// findNamedStarts reports a changed property whose stored value may be the key of a node that has a relationship to the row's node. A table
 // of relationships may have made that from the same column.
 func (c *conflicts) findNamedStarts(shape probeShape, p *probe, property string, changing []*suspect) error {
-	rows, err := c.query("say "+keepLinks, fmt.Sprintf("%s MATCH (a)<-[x]-(b) WHERE a.%s IN [b.%[2]s, b.id] RETURN collect(DISTINCT [%s, type(x)])",
+	rows, err := c.query("say "+keepLinks, fmt.Sprintf("%s MATCH (a)<-[x]-(b) WHERE any(k IN keys(b) WHERE toStringOrNull(b[k]) = toStringOrNull(a.%s)) "+
+		"RETURN collect(DISTINCT [%s, type(x)])",
 		shape.match(p), ast.QuoteName(property), shape.a.of("a")))
 	for _, row := range rows {
 		if s := p.rows[[3]string{spelling(row[0])}]; slices.Contains(changing, s) {
-			c.report(lostKeys, s, "%s changes, and the node that it has named has a relationship %s to the row's node: delete that with a query first, or say %s",
+			c.report(lostKeys, s, "%s changes, and a node that has its stored value has a relationship %s to the row's node: delete that with a query first, or say %s",
 				property, row[1].Str(), keepLinks)
 		}
 	}

@@ -47,6 +47,8 @@ type table struct {
 	rows      int         // as far as the survey has read
 	// firstLine and lastLine are those of the first and the latest row, and lineOfSums that of a last row which has the sum of a column, or 0.
 	firstLine, lastLine, lineOfSums int
+	// beginsApart says that an empty row follows the header, as it would follow a title.
+	beginsApart bool
 	// beginsShort says that a line above the first row lacks its last field, as R's header does below a title.
 	beginsShort bool
 	// skippedTotals counts the rows that --totals skip has left out of the current pass.

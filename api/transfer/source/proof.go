@@ -146,7 +146,10 @@ func (t headerProof) hasUsedName() bool {
 	if from != nil || key == nil || key.at > 0 {
 		return from != nil && !strings.Contains(from.name, "1") // node1 may be a node
 	}
-	isCode := len(key.name) == 2 && slices.ContainsFunc(t.samplesOf(key), func(text string) bool { return len(text) == 2 && !strings.ContainsAny(text, "0123456789") }) // ID, TX
-	isTitle := len(t.names) > 1 && strings.ContainsAny(t.names[1], "0123456789")                                                                                        // Report ID,R-17
-	return !isCode && !isTitle
+	isLike := func(text string) bool {
+		return len(text) == 2 && !strings.ContainsAny(text, "0123456789") && (text == strings.ToLower(text)) == (key.name == strings.ToLower(key.name))
+	}
+	isCode := len(key.name) == 2 && slices.ContainsFunc(t.samplesOf(key), isLike) // ID, TX
+	isTitle := len(t.names) > 1 && strings.ContainsAny(t.names[1], "0123456789")  // Report ID,R-17
+	return !isCode && !isTitle && !t.beginsApart
 }

@@ -209,14 +209,14 @@ func (t *table) takeRelationship(r *record.Record, cells []sheet.Cell) *record.F
 func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fault {
 	for _, c := range t.properties {
 		isNull := t.isNull(c, cells[c.at])
-		isBlank := t.isPlainText() && cells[c.at].Text == ""
+		isBlank := isEmptyText(t, c, cells)
 		if t.plan.Merge && (isNull || isBlank) && !t.isAbsent(c) {
 			r.Empty = append(r.Empty, c.property)
 		}
 		if isNull {
 			continue
 		}
-		if isEmptyText(t, c, cells) && t.given.one("empty") == "keep" {
+		if isBlank && t.given.one("empty") == "keep" {
 			r.Blank = append(r.Blank, c.property)
 			continue
 		}
@@ -248,7 +248,7 @@ func (t *table) takeProperties(r *record.Record, cells []sheet.Cell) *record.Fau
 	return nil
 }
 
-// isEmptyText reports whether a cell that is not null has the empty string.
+// isEmptyText reports whether a cell has the empty string, unless it is null.
 func isEmptyText(t *table, c *column, cells []sheet.Cell) bool {
 	return cells[c.at].Text == "" && (t.typed == nil || t.cells[c.at].Value.Kind() == value.KindString)
 }

@@ -123,6 +123,7 @@ func (t surveyor) tally(each func(rowFunc) error) error {
 	return each(func(line int, cells []sheet.Cell) error {
 		t.sample(cells)
 		t.firstLine = cmp.Or(t.firstLine, line)
+		t.beginsApart = t.beginsApart || line == t.firstLine && t.isApart
 		t.rows++
 		if len(open) == 0 && !t.plain {
 			return io.EOF
@@ -209,7 +210,7 @@ func (c *column) isContradictedBy(text string) bool {
 
 // doubtStyle refuses a column that has a number or a date with two readings.
 func (t surveyor) doubtStyle(c *column) *record.Fault {
-	if cell, why := c.tally.Doubt(t.pointsGroup && (t.plain || c.typ.Kind == value.KindInt), c.declared); cell.Line > 0 && c.typ.Kind != value.KindString && (c.declared || c.tally.Marked.Line == 0) {
+	if cell, why := c.tally.Doubt(t.pointsGroup && t.plain || c.typ.Kind == value.KindInt && (t.pointsGroup || c.declared), c.declared); cell.Line > 0 && c.typ.Kind != value.KindString && (c.declared || c.tally.Marked.Line == 0) {
 		return record.Faultf(cell.Line, c.at+1, "%s: %.40q %s; --column %[1]s:string keeps it as it is written", c.name, cell.Text, why)
 	}
 	return nil
