@@ -184,6 +184,9 @@ func (b *cellBatch) storeMembership() {
 // It also deletes what it has of lost tenants, which would pass for whole once it has forgotten their loss.
 func (b *cellBatch) leaveService() {
 	b.imports.unsealAll()
+	if clock := &b.state.clock; b.state.cells.Self > tenancy.HomeCell && b.atLevel(command.LevelIdentities) { // tokens may have the ids that the home gives out
+		clock.nextTenant = firstTenantAfterFork(clock.nextTenant, clock.logTimeMs)
+	}
 	var copies []tenancy.ID
 	for _, t := range b.state.tenants.Values() {
 		if t.residence == nil {
