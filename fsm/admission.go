@@ -323,17 +323,20 @@ func (b *importBatch) endedKeys(a *command.Admission, had []tenancy.Route) []ten
 		had = nil
 	}
 	r := b.roster()
+	identity := tenancy.IdentityOf(&a.Account)
 	kept := map[tenancy.Route]bool{tenancy.RouteOfUser(a.Account.UserID): true}
 	for i := range a.Keys {
 		kept[tenancy.RouteOfKey(a.Keys[i].ID)] = true
 	}
-	r.keys.Scan(func(id string, _ *tenancy.KeyRecord) bool { // the home's first tenants have no routes
-		kept[tenancy.RouteOfKey(id)] = true
+	r.keys.Scan(func(id string, key *tenancy.KeyRecord) bool { // the home's first tenants have no routes
+		if t, _ := r.tenants.Get(key.Tenant.Number()); t == nil || tenancy.IdentityOf(t.account) != identity { // not a copy that has departed from here
+			kept[tenancy.RouteOfKey(id)] = true
+		}
 		return true
 	})
 	ended := slices.DeleteFunc(slices.Concat(a.Ended, had), func(key tenancy.Route) bool {
 		holder := r.routeHolder(key)
-		return kept[key] || !holder.IsZero() && holder != a.Account.ID && r.standing(holder).Identity != tenancy.IdentityOf(&a.Account)
+		return kept[key] || !holder.IsZero() && holder != a.Account.ID && r.standing(holder).Identity != identity
 	})
 	b.must(r.err)
 	return ended

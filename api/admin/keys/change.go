@@ -85,7 +85,7 @@ func (a *Admin) createKey(ctx context.Context, _ tenancy.Principal, spec Spec) (
 }
 
 func (a *Admin) revokeKey(ctx context.Context, _ tenancy.Principal, id string) (tenancy.KeyRecord, uint64, error) {
-	if _, known := a.config.Machine.Registry().Key(id); !known { // only the hash of such an id goes into the log, never arbitrary input
+	if !a.hasKey(id) { // only the hash of such an id goes into the log, never arbitrary input
 		lost, err := a.config.Placer.RevokeLostKey(ctx, id)
 		if lost.HubID != "" && a.config.Control != nil && a.config.Control.Polls() {
 			a.config.Control.RevokeKey(lost.HubID)
@@ -93,11 +93,22 @@ func (a *Admin) revokeKey(ctx context.Context, _ tenancy.Principal, id string) (
 		if err != nil {
 			return tenancy.KeyRecord{}, 0, err
 		}
-		if _, imported := a.config.Machine.Registry().Key(id); !imported {
+		if !a.hasKey(id) { // otherwise it has been imported meanwhile
 			return tenancy.KeyRecord{ID: id, Tenant: lost.Tenant, Role: tenancy.RoleTenant, RevokedAtMs: a.config.Node.NowMs()}, a.config.Machine.Applied(), nil
 		}
 	}
 	return a.endKey(ctx, id, nil, func(h command.Header) command.Command { return &command.RevokeKey{Header: h, KeyID: id} })
+}
+
+// hasKey reports whether this cluster has a key's record. That in the departed copy of a lost tenant does not count.
+func (a *Admin) hasKey(id string) bool {
+	registry := a.config.Machine.Registry()
+	key, known := registry.Key(id)
+	if !known || key.Tenant.IsZero() || registry.CheckOwned(key.Tenant) == nil {
+		return known
+	}
+	_, lost, _ := a.config.Machine.Directory().Lost(key.Tenant) // after an error, the revocation fails as during a move
+	return !lost
 }
 
 // endKey proposes a command that revokes or rotates a key, if id names one. The end of a key reaches all cells.

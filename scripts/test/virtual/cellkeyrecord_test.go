@@ -144,3 +144,35 @@ func TestCells_AnImportedTenantIsFoundBeyondItsDivergedCopy(t *testing.T) {
 		home.must(t, key.Key, "RETURN 1")
 	})
 }
+
+func TestImport_EndsKeysThatADepartedCopyStillHas(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		cli := commandLine{s: s, via: home}
+		shop, _ := s.tenantIn(home, "shop", "home")
+		export := cli.save("tenant", "export", "shop")
+		var revoked, replaced types.Key
+		for _, key := range []*types.Key{&revoked, &replaced} {
+			s.operate(home, http.MethodPost, "/admin/keys", types.KeyRequest{Name: "later", TenantID: shop.ID}).into(t, key)
+		}
+		west := s.addCell("west")
+		defer s.pauseAt("activated", func() { s.beginMove(shop.ID, west) })()
+		time.Sleep(5 * time.Second)
+		s.giveUp(west)
+		cli.run(0, "key", "revoke", revoked.KeyID)
+		cli.imports(0, export, "--same-tenant", "--new-keys", "--cell", "east")
+		time.Sleep(5 * time.Second)
+		for _, key := range []types.Key{revoked, replaced} {
+			expect(t, "a former key", east.query(0, key.Key, "RETURN 1"), apierror.InvalidToken)
+		}
+	})
+}
+
+func TestCells_ACellThatLeavesGivesOutNoIDOfTheService(t *testing.T) {
+	withCells(t, func(t *testing.T, s *service, home, east *cell) {
+		shop, _ := s.tenantIn(home, "shop", "home")
+		s.says(east, "DELETE /cluster/cell?force=true", "", `^204`)
+		if next := east.Nodes[0].Machine.NextTenant(); next <= home.Nodes[0].Machine.NextTenant()+1_000_000 {
+			t.Errorf("the service has %s, and the cell goes on with the number %d", shop.ID, next)
+		}
+	})
+}
