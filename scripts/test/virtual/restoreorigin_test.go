@@ -13,9 +13,10 @@ import (
 	"github.com/hivellm/nexus/cmd/nexus/config"
 )
 
+// A cell that has left its service before the upgrade gives out the service's ids again.
 func TestRestore_TheExportOfAFormerCellIsAStrangers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newService(t, 1, func(o *apitest.Options) { o.Settings = func(_ string, c *config.Config) { c.AwaitJoin = false } })
+		s := newService(t, 1, beforeIdentities, func(o *apitest.Options) { o.Settings = func(_ string, c *config.Config) { c.AwaitJoin = false } })
 		home := s.cells[0]
 		alice, aliceKey := s.tenantIn(home, "alice", "")
 		east := s.addCell("east")
@@ -26,6 +27,7 @@ func TestRestore_TheExportOfAFormerCellIsAStrangers(t *testing.T) {
 		alone := &service{t: t, cells: []*cell{east}}
 		there := commandLine{s: alone, via: east}
 		there.run(0, "cell", "leave", "--force")
+		s.finalize()
 		carol, carolKey := alone.tenantIn(east, "carol", "")
 		if carol.ID != alice.ID {
 			t.Fatalf("carol is %s, want alice's id %s", carol.ID, alice.ID)
@@ -293,18 +295,21 @@ func TestRestore_ACopyLeavesAMissingTenantItsIDAndStatus(t *testing.T) {
 	})
 }
 
-// A restore has erased the home's tenant, and a former cell has given the same id to another customer.
+// A restore has erased the home's tenant, and a cell that left before the upgrade has given the same id to another customer.
 func TestImport_OfAFormerCellsTenantTakesNoIDThatARestoreHasSkipped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newService(t, 1, func(o *apitest.Options) { o.Settings = func(_ string, c *config.Config) { c.AwaitJoin = false } })
+		s := newService(t, 1, beforeIdentities, func(o *apitest.Options) { o.Settings = func(_ string, c *config.Config) { c.AwaitJoin = false } })
 		home, east := s.cells[0], s.addCell("east")
 		s.operate(home, "PATCH", "/admin/cells/east", types.CellChange{Draining: new(true)}).into(t, new(types.Cell))
 		apitest.WaitFor(t, "the removal", func() bool { return s.operate(home, "DELETE", "/admin/cells/east", nil).ok() })
 		time.Sleep(5 * time.Second)
 		s.cells = s.cells[:1]
 		alone := &service{t: t, cells: []*cell{east}}
-		here, there, earlier := commandLine{s: s, via: home}, commandLine{s: alone, via: east}, home.copyOf(t)
+		here, there := commandLine{s: s, via: home}, commandLine{s: alone, via: east}
 		there.run(0, "cell", "leave", "--force")
+		s.finalize()
+		alone.finalize()
+		earlier := home.copyOf(t)
 		ann, _ := s.tenantIn(home, "ann", "")
 		if bob, _ := alone.tenantIn(east, "bob", ""); bob.ID != ann.ID {
 			t.Fatalf("bob is %s, want ann's id %s", bob.ID, ann.ID)
