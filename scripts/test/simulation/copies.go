@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,6 +51,10 @@ func copyDatabase(s step) {
 	var o outcome
 	if via == "mcp" {
 		o = callTool(s.world, t, tool, body)
+		if !s.disturbed() && bytes.Contains(o.Body, []byte("nothing was done; retry after 1s")) { // as send does after a 503
+			time.Sleep(time.Second)
+			o = callTool(s.world, t, tool, body)
+		}
 	} else {
 		o = s.send(t, r)
 	}
