@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hivellm/nexus/api/apierror"
 	"github.com/hivellm/nexus/graph"
@@ -247,12 +246,11 @@ func (p *plan) checkAdditions() error {
 	return nil
 }
 
-// overwrites reports whether a changed relation loses a stored value, source or time. One that only ends loses nothing, but it needs
-// the said_at that remember has always set.
+// overwrites reports whether a changed relation loses a stored value or its source, or gets times although it has no said_at, which
+// remember has always set. The times of one with said_at follow its timeline, as programs of earlier releases expect.
 func (f *fact) overwrites(stored *fact) bool {
 	drops, contradicts := f.properties.compare(stored.properties)
-	moves := func(was, is time.Time) bool { return !was.Equal(is) && (!was.IsZero() || stored.SaidAt.IsZero()) }
-	return drops || contradicts || f.Source != stored.Source || moves(stored.From, f.From) || moves(stored.To, f.To)
+	return drops || contradicts || f.Source != stored.Source || stored.SaidAt.IsZero() && f.Span != stored.Span
 }
 
 // deleteFactNode deletes a node with labelFact or labelEntry. Of one with additions, it removes only what the memory has written.
