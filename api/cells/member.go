@@ -220,7 +220,6 @@ func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations)
 		if err := m.compareAll(ctx, true); err != nil {
 			return err
 		}
-		m.catchUpWithHub(ctx)
 		membership.Unconfirmed = false
 		m.outdated.Store(true)
 		m.Logger.Info("the restored cell has compared its tenants with the directory, and serves them")
@@ -230,13 +229,4 @@ func (m *member) catchUpWith(ctx context.Context, n news, sent *sentRevocations)
 	_, err := m.propose(ctx, &command.SetCells{Membership: &membership})
 	signal(m.wakeup)
 	return err
-}
-
-// catchUpWithHub lets a restored cell learn what HiveHub has revoked since its backup. While the hub is down, its last known keys apply.
-func (m *member) catchUpWithHub(ctx context.Context) {
-	if hub := m.Hub(); hub != nil {
-		ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-		defer cancel()
-		_ = hub.PullNow(ctx) // otherwise the next poll reads the changes
-	}
 }
